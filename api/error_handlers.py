@@ -21,6 +21,7 @@ from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Match
 from starlette.types import ASGIApp, Receive, Scope, Send
 
+from api import errors as faults
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES, RETRY_AFTER_SECONDS, ApiFault
 from api.pages.base.error_page import render_error_page
 from api.pages.base.forms import to_safe_local_path
@@ -81,7 +82,7 @@ def install_exception_handlers(app: FastAPI) -> None:
     async def defect(request: Request, error: Exception) -> ASGIApp:
         # The server logs the traceback afterwards. This handler runs outside all middleware, so add
         # the request id and security headers here.
-        response = await build_error_response(request, "internal_error", {})
+        response = await build_error_response(request, faults.InternalError.code, {})
         response.headers["X-Request-ID"] = request_id.get()
         return SecurityHeadersMiddleware(response, over_https=get_app_container(request).settings.cookie_secure)
 
@@ -106,7 +107,7 @@ class _GuardMiddleware:
 
 def _find_null_character(scope: Scope) -> Exception | None:
     if "\0" in scope["path"]:
-        return ApiFault("not_found")
+        return faults.PathNotFound()
     pairs = QueryParams(scope["query_string"]).multi_items()
     names = (name for name, value in pairs if "\0" in value)
     return next((build_validation_error(NULL_CHARACTER_MESSAGE, "query", name) for name in names), None)
@@ -126,7 +127,7 @@ async def _answer_error(request: Request, error: Exception) -> Response:
         return await _describe_error(request, outage)
     except Exception:
         log.exception("error_response.failed")
-        return await build_error_response(request, "internal_error", {})
+        return await build_error_response(request, faults.InternalError.code, {})
 
 
 async def _describe_error(request: Request, error: Exception) -> Response:
@@ -142,12 +143,12 @@ async def _describe_error(request: Request, error: Exception) -> Response:
             return await build_error_response(request, error.code, error.facts)
         case RequestValidationError():
             facts = collect_field_errors(error)
-            return await build_error_response(request, "request_invalid", facts, list_invalid_fields(facts))
+            return await build_error_response(request, faults.RequestInvalid.code, facts, list_invalid_fields(facts))
         case HTTPException():
             return await _handle_http_exception(request, error)
     # Log only the type: the SQL statement may contain a secret vote.
     log.warning("database.unavailable %s", type(error).__name__)
-    return await build_error_response(request, "register_away", {})
+    return await build_error_response(request, faults.DatabaseUnavailable.code, {})
 
 
 async def _handle_http_exception(request: Request, error: HTTPException) -> Response:
@@ -158,7 +159,7 @@ async def _handle_http_exception(request: Request, error: HTTPException) -> Resp
         target = to_safe_local_path(path.rstrip("/")) + (f"?{query}" if query else "")
         return RedirectResponse(target, HTTPStatus.TEMPORARY_REDIRECT)
     if is_api_call_outside_api(request):
-        return await build_error_response(request, "not_found", {})
+        return await build_error_response(request, faults.PathNotFound.code, {})
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
     if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
         return RedirectResponse(_find_parent_page_path(request), HTTPStatus.SEE_OTHER)
@@ -234,9 +235,9 @@ async def build_error_response(
     note_error_code_for_request_log(request, code)
     status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
     key, values = f"error.{code}" if code in REFUSAL_STATUSES else f"problem.{code}", facts
-    if code == "request_invalid":
+    if code == faults.RequestInvalid.code:
         key, values = pick_validation_message(facts)
-    elif code == "parameter_unknown" and (facts["nearest"] or not facts["known"]):
+    elif code == faults.ParameterUnknown.code and (facts["nearest"] or not facts["known"]):
         key = "request.parameter_misspelt" if facts["nearest"] else "request.no_parameters"
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
@@ -280,11 +281,11 @@ def _append_api_advice(request: Request, code: str, facts: Facts, sentence: str,
 
 
 def _pick_api_hint(request: Request, code: str, facts: Facts) -> tuple[str, Facts]:
-    if code == "not_found" and (url := find_nearest_api_path(request.url.path)):
+    if code == faults.PathNotFound.code and (url := find_nearest_api_path(request)):
         return "request.nearest_url", {"url": url}
     if code == Unknown.code and facts.get("id", "").startswith(f"{facts.get('noun')}:"):
         return "request.chain_for_id", facts
-    if code == "request_invalid" and (known := list_fields_for_unknown_one(request, facts)):
+    if code == faults.RequestInvalid.code and (known := list_fields_for_unknown_one(request, facts)):
         return "request.known_fields", {"known": ", ".join(known)}
     return f"request.hint.{code}", facts
 
@@ -325,7 +326,7 @@ def _map_http_error_to_code(request: Request, error: HTTPException) -> tuple[str
         return error.code, error.facts
     match error.status_code:
         case HTTPStatus.NOT_FOUND:
-            return "not_found", {}
+            return faults.PathNotFound.code, {}
         case HTTPStatus.METHOD_NOT_ALLOWED:
-            return "method_not_allowed", {"method": request.method}
-    return "request_refused", {}
+            return faults.MethodNotAllowed.code, {"method": request.method}
+    return faults.RequestRefused.code, {}

@@ -1,4 +1,6 @@
-"""Maps error codes to HTTP statuses."""
+"""The errors of the HTTP layer, and the HTTP status of each domain error."""
+
+from typing import ClassVar
 
 from suyton.domain import errors
 
@@ -18,47 +20,107 @@ REFUSAL_STATUSES: dict[str, int] = {
     for code, refusal in errors.ALL_ERRORS.items()
 }
 
-API_ERROR_STATUSES: dict[str, int] = {
-    "idempotency_key_missing": 400,
-    "request_refused": 400,
-    "not_signed_in": 401,
-    "sign_in_refused": 401,
-    "csrf_missing": 403,
-    "token_reads_only": 403,
-    "token_narrow": 403,
-    "key_refused": 403,
-    "not_found": 404,
-    "log_unsigned": 409,
-    "method_not_allowed": 405,
-    "request_too_slow": 408,
-    "request_too_large": 413,
-    "charset_refused": 415,
-    "request_invalid": 422,
-    "parameter_unknown": 422,
-    "too_many_attempts": 429,
-    "too_many_requests": 429,
-    "internal_error": 500,
-    "register_away": 503,
-    "exports_busy": 503,
-}
-
 RETRY_AFTER_SECONDS = 2
 
 
 class ApiFault(Exception):
-    """An error of the HTTP layer; ``code`` is a key of `API_ERROR_STATUSES`."""
+    """An error of the HTTP layer. Its message is in the wording under ``problem.<code>``, and ``facts`` fill it."""
 
-    def __init__(self, code: str, **facts: str) -> None:
-        self.code = code
+    code: ClassVar[str]
+    status: ClassVar[int]
+
+    def __init__(self, **facts: str) -> None:
         self.facts = facts
-        super().__init__(code)
+        super().__init__(self.code)
+
+
+class IdempotencyKeyMissing(ApiFault):
+    code, status = "idempotency_key_missing", 400
+
+
+class RequestRefused(ApiFault):
+    code, status = "request_refused", 400
+
+
+class NotSignedIn(ApiFault):
+    code, status = "not_signed_in", 401
 
 
 class SignInRefused(ApiFault):
     """The login or the password is wrong; the caller is not told which."""
 
-    def __init__(self) -> None:
-        super().__init__("sign_in_refused")
+    code, status = "sign_in_refused", 401
+
+
+class CsrfMissing(ApiFault):
+    code, status = "csrf_missing", 403
+
+
+class TokenReadsOnly(ApiFault):
+    code, status = "token_reads_only", 403
+
+
+class TokenNarrow(ApiFault):
+    code, status = "token_narrow", 403
+
+
+class PasskeyRefused(ApiFault):
+    code, status = "key_refused", 403
+
+
+class PathNotFound(ApiFault):
+    code, status = "not_found", 404
+
+
+class MethodNotAllowed(ApiFault):
+    code, status = "method_not_allowed", 405
+
+
+class RequestTooSlow(ApiFault):
+    code, status = "request_too_slow", 408
+
+
+class LogUnsigned(ApiFault):
+    code, status = "log_unsigned", 409
+
+
+class RequestTooLarge(ApiFault):
+    code, status = "request_too_large", 413
+
+
+class CharsetRefused(ApiFault):
+    code, status = "charset_refused", 415
+
+
+class RequestInvalid(ApiFault):
+    code, status = "request_invalid", 422
+
+
+class ParameterUnknown(ApiFault):
+    code, status = "parameter_unknown", 422
+
+
+class TooManyAttempts(ApiFault):
+    code, status = "too_many_attempts", 429
+
+
+class TooManyRequests(ApiFault):
+    code, status = "too_many_requests", 429
+
+
+class InternalError(ApiFault):
+    code, status = "internal_error", 500
+
+
+class DatabaseUnavailable(ApiFault):
+    code, status = "register_away", 503
+
+
+class ExportsBusy(ApiFault):
+    code, status = "exports_busy", 503
+
+
+API_ERROR_STATUSES = {fault.code: fault.status for fault in ApiFault.__subclasses__()}
 
 
 def get_http_status(error: errors.DomainError) -> int:

@@ -4,13 +4,14 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_nominations, require_reason_to_go_on
 from api.services.shared_rules import load_sitting_rulebook
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.ballot.paper_count import PaperCount, check_paper_count, find_pending_count, tally_paper_count
@@ -26,7 +27,7 @@ from suyton.domain.sitting.ballot import build_council_ballot
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 
-router = create_page_router("")
+router = APIRouter(route_class=SnapshotRoute)
 
 ROUND_REQUESTS = (of_round.EnterPaperCount, of_round.ConfirmPaperCount, of_round.RefusePaperCount)
 SITTING_REQUESTS = (of_sitting.EnterPaperCount, of_sitting.ConfirmPaperCount, of_sitting.RefusePaperCount)

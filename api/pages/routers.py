@@ -20,14 +20,7 @@ from api.pages.base import bulk_acts
 from api.pages.decisions import citations, decision_list, decisions, drafting, papers, signing, signing_trials
 from api.pages.history import history, recent, search
 from api.pages.home import api_docs, demo, home, live_events, personal, swagger_ui
-from api.pages.nominations import (
-    allowances,
-    casework,
-    nomination_list,
-    nominations,
-    proposals,
-    subject_records,
-)
+from api.pages.nominations import allowances, casework, nomination_list, nominations, proposals, subject_records
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
 ROUTERS = (
@@ -96,9 +89,3 @@ ROUTERS = (
     units.router,
     ballots.receipts_router,
 )
-
-ROUTES = [route for router in ROUTERS for route in router.routes]
-
-install = sign_in.install_sign_in_redirects
-
-__all__ = ["ROUTES", "install"]

@@ -41,7 +41,9 @@ from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.field_descriptions import SOURCE_CLASSES
-from api.web.openapi import build_database_act_openapi_args, build_workflow_act_openapi_args
+from api.web.route_docs import DATABASE_ACT_ERRORS, WORKFLOW_ACT_ERRORS, Error, Responses, describe
+from api.web.routing import API_PREFIX
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
 from suyton.domain.case_types import CASE_TYPES, get_case_type_name
@@ -56,12 +58,7 @@ AnyRequest = type[BaseRequest]
 ActClass = AnyRequest | type[Opening]
 
 ExpectedRevision = Annotated[
-    int | None,
-    Query(
-        ge=0,
-        le=2**31,
-        description="Refuse the act unless this is still the case's `revision`.",
-    ),
+    int | None, Query(ge=0, le=2**31, description="Refuse the act unless this is still the case's `revision`.")
 ]
 OpenCase = Callable[[Actor, str, Any], Awaitable[Receipt]]
 
@@ -95,13 +92,16 @@ def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
         values = read_act_fields(request_class, inputs)
         request = request_class(caller.actor, expected_revision=expected_revision, **values)
         if endpoint.status == 201:
-            response.headers["Location"] = f"{router.prefix}/{quote(inputs[case_id])}"
+            response.headers["Location"] = f"{API_PREFIX}{router.prefix}/{quote(inputs[case_id])}"
         return await container.acts.perform_act(inputs[case_id], key, request)
 
     path = f"/{{{case_id}}}{request_class.endpoint.path}"
     _set_handler_signature(handle, request_class, path)
-    described = _build_openapi_arguments(request_class, "case_changed", status=endpoint.status)
-    router.post(path, name=endpoint.name or get_request_name(request_class), **described)(handle)
+    name, responses = (
+        endpoint.name or get_request_name(request_class),
+        _describe_responses(request_class, errors.CaseChanged),
+    )
+    router.post(path, name=name, summary=endpoint.summary, status_code=endpoint.status, responses=responses)(handle)
 
 
 def add_case_creation_route(
@@ -125,12 +125,13 @@ def add_case_creation_route(
         values = read_act_fields(kind, inputs)
         request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
         receipt = await service(container.acts)(caller.actor, key, request)
-        response.headers["Location"] = router.prefix + location.format(quote(receipt.id))
+        response.headers["Location"] = API_PREFIX + router.prefix + location.format(quote(receipt.id))
         return receipt
 
     _set_handler_signature(handle, kind, kind.endpoint.path, schema_name)
     name = name or get_request_name(_get_request_class(kind))
-    router.post(kind.endpoint.path, name=name, **_build_openapi_arguments(kind, status=201))(handle)
+    endpoint, responses = kind.endpoint, _describe_responses(kind)
+    router.post(endpoint.path, name=name, summary=endpoint.summary, status_code=201, responses=responses)(handle)
 
 
 def _set_handler_signature(handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = "") -> None:
@@ -142,7 +143,7 @@ def _set_handler_signature(handler: Callable[..., Any], kind: ActClass, path: st
         hints["body"] = body
     inputs = [Parameter(n, Parameter.POSITIONAL_OR_KEYWORD, annotation=hints[n]) for n in hints]
     *others, _ = signature(handler).parameters.values()
-    if not issubclass(kind, Request) and "case_changed" not in _list_refusals(kind):
+    if not issubclass(kind, Request) and errors.CaseChanged not in kind.list_refusals():
         others = [one for one in others if one.name != "expected_revision"]
     handler.__signature__ = signature(handler).replace(parameters=[*inputs, *others])  # type: ignore[attr-defined]
     handler.__doc__ = kind.__doc__
@@ -156,26 +157,22 @@ def _get_request_class(act_class: ActClass) -> AnyRequest:
     return act_class.first_act if issubclass(act_class, Opening) else act_class
 
 
-def _list_refusals(act_class: ActClass) -> set[str]:
-    return {code for base in act_class.__mro__ for code in vars(base).get("refusals", "").split()}
-
-
-def _build_openapi_arguments(act_class: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
+def _describe_responses(act_class: ActClass, *more: Error) -> Responses:
+    """Describe an act by an example receipt, its own refusals, and those that its procedure and its fields imply."""
     request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
-    codes = _list_refusals(act_class)
+    refusals = act_class.list_refusals()
     if any(row.needs_reason for row in rows):
-        codes.add("reason_missing")
+        refusals.add(errors.ReasonMissing)
     if request.procedure.noun in {"round", "nomination"} and any(Role.UNIT_OFFICER in row.roles for row in rows):
-        codes.add("parent_in_same_round")
+        refusals.add(errors.ParentInSameRound)
     if {"files", "file"} & {*map_field_markers(request).values()}:
-        codes.add("document_missing")
+        refusals.add(errors.DocumentMissing)
     stage = act_class.endpoint.stage or rows[0].to or min(rows[0].at)
     noun = get_case_type_name(request.procedure)
     receipt = examples.example_receipt(f"{noun}:{CASE_TYPES[noun].example_id}", rows[0].tag, stage)
-    if not issubclass(request, Request):
-        return build_database_act_openapi_args(act_class.endpoint.summary, receipt, *codes, status=status)
-    return build_workflow_act_openapi_args(act_class.endpoint.summary, receipt, *codes, *error_codes, status=status)
+    common = (*WORKFLOW_ACT_ERRORS, *more) if issubclass(request, Request) else DATABASE_ACT_ERRORS
+    return describe(receipt, *common, *refusals)
 
 
 # --- the body ------------------------------------------------------------------------------------

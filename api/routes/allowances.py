@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import Query
+from fastapi import APIRouter, Query
 
 from api.routes.query_params import CallerProvince, CallerVisibility, get_year_or_default
 from api.schemas import examples
@@ -13,11 +13,13 @@ from api.services.queries.allowances import AllowanceStatus, CaseOverAllowance
 from api.services.visibility import get_unredacted_nomination
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_list_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded
 
-router = create_json_router(tags=["nominations"])
+router = APIRouter(tags=["nominations"], route_class=JsonRoute)
 
 _CASE = examples.NOMINATION
 _ALLOWANCE = Allowance(
@@ -34,22 +36,28 @@ _OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _ST
 
 @router.get(
     "/nominations/{nomination_id}/allowances",
-    **build_list_route_openapi_args("A nomination's allowances", _STATUS, "unknown"),
+    summary="A nomination's allowances",
+    responses=describe_list(_STATUS, errors.Unknown),
 )
 def list_nomination_allowances(
-    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+    nomination_id: str, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
 ) -> Listed[AllowanceStatus]:
     """List the allowances that apply to a nomination, and their use. For its unit and the central offices."""
     case = get_unredacted_nomination(container.records, visibility, nomination_id)
-    return Listed(items=allowances.list_case_allowances(container.database, visibility, case))
+    return cut_page(allowances.list_case_allowances(container.database, visibility, case), page)
 
 
 @router.post(
     "/allowances/preview",
-    **build_list_route_openapi_args(
-        "The allowances of a nomination before it is sent",
+    summary="The allowances of a nomination before it is sent",
+    responses=describe_list(
         _STATUS,
-        *("not_authorised", "already_proposed", "award_unknown", "route_unknown", "unit_needed", "unknown"),
+        errors.NotAuthorised,
+        errors.AlreadyProposed,
+        errors.AwardUnknown,
+        errors.RouteUnknown,
+        errors.UnitNeeded,
+        errors.Unknown,
     ),
 )
 def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContainer) -> Listed[AllowanceStatus]:
@@ -60,14 +68,15 @@ def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContain
     return Listed(items=allowances.list_draft_allowances(container.database, draft))
 
 
-@router.get("/allowances/exceeded", **build_list_route_openapi_args("Nominations over an allowance", _OVER))
+@router.get("/allowances/exceeded", summary="Nominations over an allowance", responses=describe_list(_OVER))
 def list_cases_over_allowance(
     caller: SignedIn,
     province_id: CallerProvince,
     visibility: CallerVisibility,
     container: AppContainer,
+    page: OptionalPage,
     year: Annotated[int | None, Query(ge=1, le=9000, description="Left out: the year under review.")] = None,
 ) -> Listed[CaseOverAllowance]:
     """List the nominations that are over an allowance, with the reason if one was given. A unit sees its own."""
     year = get_year_or_default(caller, province_id, container, year)  # its released range of years is wider
-    return Listed(items=allowances.list_cases_over_allowance(container.database, visibility, year))
+    return cut_page(allowances.list_cases_over_allowance(container.database, visibility, year), page)

@@ -1,5 +1,7 @@
 """Routes for the standing body's work on a dossier: which officer has it, and what to compare it with."""
 
+from fastapi import APIRouter
+
 from api.routes.act_endpoints import add_act_routes
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
@@ -8,29 +10,31 @@ from api.services.queries.casework import CaseworkStatus, CopyHint, get_casework
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer, Container
-from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
-from suyton.domain.errors import OfficerHidden
 from suyton.domain.nomination.casework import AssignOfficer, CaseOfficer, ReleaseOfficer, build_casework_chain
 from suyton.domain.nomination.nomination import Nomination
 
-router = create_json_router("/nominations", tags=["nominations"])
+router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))
 
 
 def _get_case_for_central_office(container: Container, visibility: Visibility, nomination_id: str) -> Nomination:
     case = get_visible_nomination(container.records, visibility, nomination_id)
     if not visibility.can_read_whole_province(case.province_id):
-        raise OfficerHidden()
+        raise errors.OfficerHidden()
     return case
 
 
 @router.get(
     "/{nomination_id}/officer",
     name="officer",
-    **build_route_openapi_args("Who works on a dossier", _EXAMPLE, "unknown", "officer_hidden"),
+    summary="Who works on a dossier",
+    responses=describe(_EXAMPLE, errors.Unknown, errors.OfficerHidden),
 )
 def get_officer(
     nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
@@ -43,34 +47,29 @@ def get_officer(
 @router.get(
     "/{nomination_id}/officer/history",
     name="officer_history",
-    **build_list_route_openapi_args(
-        "Who took, gave and released a dossier", examples.AUDIT_ENTRY, "unknown", "officer_hidden"
-    ),
+    summary="Who took, gave and released a dossier",
+    responses=describe_list(examples.AUDIT_ENTRY, errors.Unknown, errors.OfficerHidden),
 )
 def list_officer_history(
-    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+    nomination_id: str, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
 ) -> Listed[SealedEntry]:
     """List the audit entries in order. They form their own chain, and leave the nomination's revision as it is."""
     case = _get_case_for_central_office(container, visibility, nomination_id)
-    return Listed(items=list(container.records.list_chain_entries(build_casework_chain(case.id), visibility)))
+    return cut_page(container.records.list_chain_entries(build_casework_chain(case.id), visibility), page)
 
 
 @router.get(
     "/{nomination_id}/possible-copies",
     name="possible_copies",
-    **build_list_route_openapi_args(
-        "Cases with the same report or summary",
-        CopyHint(examples.NOMINATION.id, True, False),
-        "unknown",
-        "not_authorised",
-    ),
+    summary="Cases with the same report or summary",
+    responses=describe_list(CopyHint(examples.NOMINATION.id, True, False), errors.Unknown, errors.NotAuthorised),
 )
 def list_possible_copies(
-    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
 ) -> Listed[CopyHint]:
     """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
     case = get_visible_nomination(container.records, visibility, nomination_id)
-    return Listed(items=list_copy_hints(container.database, case, visibility, caller.actor, caller.at))
+    return cut_page(list_copy_hints(container.database, case, visibility, caller.actor, caller.at), page)
 
 
 add_act_routes(router, [AssignOfficer, ReleaseOfficer])

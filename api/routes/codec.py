@@ -12,7 +12,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from temporalio.api.common.v1 import Payload, Payloads
 from temporalio.converter import PayloadCodec
 
-from api.errors import ApiFault
+from api.errors import PathNotFound, RequestInvalid
 from api.services.visibility import may_read_temporal_histories
 from api.web.auth.identity import ReadOnlyCaller
 from api.web.container import AppContainer
@@ -70,15 +70,15 @@ async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, co
     read.
 
     Raises:
-        ApiFault: not_signed_in, request_invalid, or not_found unless the caller may read every
+        ApiFault: NotSignedIn, RequestInvalid, or PathNotFound unless the caller may read every
             history.
     """
     if not await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at):
-        raise ApiFault("not_found")
+        raise PathNotFound()
     try:
         encrypted = Parse(await request.body(), Payloads())
     except (ParseError, ValueError) as error:
-        raise ApiFault("request_invalid", payloads=str(error)) from error
+        raise RequestInvalid(payloads=str(error)) from error
     codec = container.client.data_converter.payload_codec
     decrypted = Payloads(payloads=[await _decrypt_payload(codec, one) for one in encrypted.payloads])
     return Response(MessageToJson(decrypted), media_type="application/json")

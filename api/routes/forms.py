@@ -2,7 +2,7 @@
 
 from typing import TypeVar
 
-from fastapi import Request, Response
+from fastapi import APIRouter, Request, Response
 from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel, ValidationError
 from starlette.datastructures import FormData, Headers, UploadFile
@@ -10,7 +10,7 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Match
 from starlette.types import Scope
 
-from api.errors import ApiFault
+from api.errors import RequestInvalid
 from api.routes.nominations import propose_nomination
 from api.routes.people import issue_api_token
 from api.schemas.fields import check_file_metadata_text
@@ -19,7 +19,7 @@ from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import JsonRoute, create_json_router
+from api.web.routing import JsonRoute
 from suyton.domain.audit import Receipt
 
 FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
@@ -37,7 +37,7 @@ class FormRoute(JsonRoute):
         return (found if content_type.startswith(FORM_CONTENT_TYPES) else Match.NONE), child_scope
 
 
-router = create_json_router(route_class=FormRoute, include_in_schema=False)
+router = APIRouter(route_class=FormRoute, include_in_schema=False)
 
 
 def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
@@ -86,7 +86,7 @@ async def propose_with_uploads(
             for kind, _ in files:
                 check_file_metadata_text(kind)
         except ValueError as error:
-            raise ApiFault("request_invalid", **{"body.dossier": str(error)}) from None
+            raise RequestInvalid(**{"body.dossier": str(error)}) from None
         papers = [await container.store_upload(one, kind, caller.account.id, caller.at) for kind, one in files]
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
     return await propose_nomination(proposal, caller, key, response, container)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from datetime import date
 from functools import partial
 
-from fastapi import Request
+from fastapi import APIRouter, Request
 
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
@@ -26,9 +26,10 @@ from api.services.queries.pending_acts import drop_tasks_of_other_units, group_p
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import Caller, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
-from api.web.openapi import build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import describe
+from api.web.routing import JsonRoute
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.nomination.explanation import forecast_decision
@@ -38,15 +39,14 @@ from suyton.domain.rules.terms import Station
 from suyton.domain.undo_links import UndoLinks
 from suyton.wording import Language
 
-router = create_json_router("/nominations", tags=["nominations"])
+router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 
 
 @router.get(
     "/{nomination_id}/summary",
     name="summary",
-    **build_route_openapi_args(
-        "Where a nomination is, and who approved it", examples.NOMINATION_SUMMARY, "unknown", "rules_missing"
-    ),
+    summary="Where a nomination is, and who approved it",
+    responses=describe(examples.NOMINATION_SUMMARY, errors.Unknown, errors.RulesMissing),
 )
 def get_nomination_summary(
     nomination_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer

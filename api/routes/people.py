@@ -3,10 +3,11 @@
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
-from fastapi import Depends, Query, Request, Response
+from fastapi import APIRouter, Depends, Query, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
+from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
 from api.routes.next_acts import add_links_to_tasks
 from api.routes.query_params import CallerVisibility, RequestedPage
 from api.schemas import examples
@@ -18,38 +19,39 @@ from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, get_app_container
 from api.web.invalid_requests import build_validation_error
-from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe, describe_errors, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
 from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
-from suyton.domain.errors import KeyNeeded
 from suyton.ports import Notice
 
-router = create_json_router(tags=["sign-in"])
+router = APIRouter(tags=["sign-in"], route_class=JsonRoute)
 
 _TOKEN = TokenIssued.from_token_info("st_…", examples.TOKEN)
 _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
 _ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
-PASSWORD_SIGN_IN_PROBLEMS = ("sign_in_refused", "key_needed", "too_many_attempts")
+PASSWORD_SIGN_IN_ERRORS = (SignInRefused, errors.KeyNeeded, TooManyAttempts)
 
 
 async def _authenticate_by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
     """Check login and password; raise KeyNeeded if the account has a passkey, which only the pages accept."""
     account = await authenticate_with_password(request, credentials.login, credentials.password, now)
     if await run_in_threadpool(get_app_container(request).database.passkeys.has_passkey, account.id):
-        raise KeyNeeded()
+        raise errors.KeyNeeded()
     return account
 
 
 @router.post(
     "/session",
     name="open_session",
-    **build_route_openapi_args(
-        "Sign in with a browser's session", _SESSION, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True
-    ),
+    summary="Sign in with a browser's session",
+    status_code=201,
+    responses=describe(_SESSION, *PASSWORD_SIGN_IN_ERRORS),
 )
 async def sign_in_with_session(
     body: SignIn, request: Request, response: Response, container: AppContainer
@@ -65,14 +67,16 @@ async def sign_in_with_session(
 @router.delete(
     "/session",
     name="end_session",
-    **build_route_openapi_args("Sign out of the browser's session", None, "csrf_missing", status=204),
+    summary="Sign out of the browser's session",
+    status_code=204,
+    responses=describe_errors(CsrfMissing),
 )
 def sign_out_of_session(caller: SignedIn, request: Request, response: Response) -> None:
     """End the session and delete its cookie."""
     end_browser_session(request, response)
 
 
-@router.get("/me", name="me", **build_route_openapi_args("Who I am, and the appointments I hold now", _ME))
+@router.get("/me", name="me", summary="Who I am, and the appointments I hold now", responses=describe(_ME))
 def get_current_user(caller: SignedIn) -> Me:
     """Get the caller's account and current appointments."""
     appointments = [one for one in caller.actor.appointments if one.is_live(caller.at)]
@@ -82,9 +86,9 @@ def get_current_user(caller: SignedIn) -> Me:
 @router.post(
     "/tokens",
     name="issue_token",
-    **build_route_openapi_args(
-        "Get a token for a program", _TOKEN, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True
-    ),
+    summary="Get a token for a program",
+    status_code=201,
+    responses=describe(_TOKEN, *PASSWORD_SIGN_IN_ERRORS),
 )
 async def issue_api_token(
     body: ProgramSignIn, request: Request, response: Response, container: AppContainer
@@ -112,9 +116,9 @@ def _issue_api_token_for_account(
 @router.post(
     "/tokens/of-programs",
     name="join_program",
-    **build_route_openapi_args(
-        "Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True
-    ),
+    summary="Get the token of a program with its own account",
+    status_code=201,
+    responses=describe(_TOKEN, errors.LinkUsed),
 )
 def redeem_link_for_api_token(body: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
@@ -126,42 +130,43 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
     return _issue_api_token_for_account(container, response, account, body, now)
 
 
-@router.get("/tokens", name="tokens", **build_list_route_openapi_args("My tokens", examples.TOKEN))
-def list_own_api_tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
+@router.get("/tokens", name="tokens", summary="My tokens", responses=describe_list(examples.TOKEN))
+def list_own_api_tokens(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return Listed(items=list(container.database.credentials.list_api_tokens(caller.account.id)))
+    return cut_page(container.database.credentials.list_api_tokens(caller.account.id), page)
 
 
 @router.delete(
-    "/tokens/{token_id}", **build_route_openapi_args("End a token", None, "unknown", "csrf_missing", status=204)
+    "/tokens/{token_id}", summary="End a token", status_code=204, responses=describe_errors(errors.Unknown, CsrfMissing)
 )
 def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
     container.database.credentials.revoke_token(caller.account.id, token_id)
 
 
-work_router = create_json_router(tags=["work"])
+work_router = APIRouter(tags=["work"], route_class=JsonRoute)
 
 
-@work_router.get("/tasks", name="tasks", **build_list_route_openapi_args("My tasks", examples.TASK))
-def list_own_tasks(caller: SignedIn, container: AppContainer, links: Links) -> Listed[TaskShown]:
+@work_router.get("/tasks", name="tasks", summary="My tasks", responses=describe_list(examples.TASK))
+def list_own_tasks(caller: SignedIn, container: AppContainer, links: Links, page: OptionalPage) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
     found = {one.task: one.agencies for one in container.records.list_todos(caller.actor, caller.at)}
     dues = DeadlineSources(container.records, container.rulebooks)
-    return Listed(items=add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)))
+    return cut_page(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
 
 
 @work_router.get(
     "/recent-acts",
     name="recent_acts",
-    **build_route_openapi_args("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]),
+    summary="My recent acts",
+    responses=describe([RecentAct(examples.AUDIT_ENTRY, "take_back")]),
 )
 def list_own_recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
     return tuple(list_recent_acts(container.database, caller.account.id, caller.at))
 
 
-@work_router.get("/notices", name="notices", **build_list_route_openapi_args("My notices", examples.NOTICE))
+@work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
 def list_own_notices(caller: SignedIn, container: AppContainer, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
     found = container.records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
@@ -205,7 +210,7 @@ def build_audit_filter(
 
 
 @work_router.get(
-    "/history", name="history", **build_list_route_openapi_args("Search the audit log", examples.AUDIT_ENTRY)
+    "/history", name="history", summary="Search the audit log", responses=describe_list(examples.AUDIT_ENTRY)
 )
 def search_audit_log(
     filters: Annotated[HistoryFilter, Depends(build_audit_filter)], container: AppContainer, page: RequestedPage

@@ -1,8 +1,7 @@
 """Dependencies shared by read routes: pagination, visibility, past dates and rate limits."""
 
-from collections.abc import Callable
 from datetime import date
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
@@ -48,14 +47,6 @@ def get_caller_province_id(caller: SignedIn, container: AppContainer) -> str:
 
 def rate_limit_public_reads(request: Request, container: AppContainer) -> None:
     container.public_limits.questions.consume_token(get_client_ip(request))
-
-
-def describe_public_operation(
-    describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
-) -> dict[str, Any]:
-    """Build the route options of a public operation, including its rate limit."""
-    described = describe(summary, example, *codes, "too_many_requests", public=True)
-    return described | {"dependencies": [Depends(rate_limit_public_reads)]}
 
 
 CallerProvince = Annotated[str, Depends(get_caller_province_id)]

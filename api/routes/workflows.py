@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Annotated
 
-from fastapi import Path
+from fastapi import APIRouter, Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, RPCError, WorkflowExecutionStatus, WorkflowQueryFailedError
 
@@ -23,18 +23,19 @@ from api.services.visibility import (
 )
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import describe
+from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
+from suyton.domain.errors import TemporalUnavailable, Unknown
 from suyton.domain.task import Task
 from workflows.base.case_workflow import CaseWorkflow
 from workflows.messages import CaseStatus
 
-router = create_json_router()
+router = APIRouter(route_class=JsonRoute)
 
 
 @dataclass(frozen=True)
@@ -89,6 +90,13 @@ _EXAMPLE = WorkflowShown(
 
 
 def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries, Visibility, str], StoredCase]) -> None:
+    @router.get(
+        f"/{case_type}s/{{{case_type}_id}}/workflow",
+        name="workflow",
+        tags=[f"{case_type}s"],
+        summary=f"How the workflow of a {case_type} runs",
+        responses=describe(_EXAMPLE, Unknown, TemporalUnavailable),
+    )
     async def get_workflow_status(
         case_id: Annotated[str, Path(alias=f"{case_type}_id")],
         caller: SignedIn,
@@ -102,10 +110,6 @@ def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries,
         if is_auditor and (url := container.build_workflow_url(case.chain)):
             return replace(workflow, temporal_url=url)
         return workflow
-
-    documented = build_route_openapi_args(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")
-    path = f"/{case_type}s/{{{case_type}_id}}/workflow"
-    router.get(path, name="workflow", tags=[f"{case_type}s"], **documented)(get_workflow_status)
 
 
 _add_workflow_status_route("nomination", get_unredacted_nomination)

@@ -14,7 +14,7 @@ from weakref import WeakValueDictionary
 
 from anyio import CapacityLimiter
 
-from api.errors import ApiFault, SignInRefused
+from api.errors import ExportsBusy, SignInRefused, TooManyAttempts, TooManyRequests
 
 MAX_TRACKED_CALLERS = 10_000
 """Callers tracked per rate limit; the least recently seen is evicted first."""
@@ -37,7 +37,7 @@ class RateLimit:
         burst: int,
         seconds_each: float,
         clock: Callable[[], float] = time.monotonic,
-        refusal: Callable[..., Exception] = partial(ApiFault, "too_many_requests"),
+        refusal: Callable[..., Exception] = TooManyRequests,
     ) -> None:
         self._burst = burst
         self._seconds_each = seconds_each
@@ -115,9 +115,9 @@ class ExportSlots:
 
     @contextmanager
     def hold_slot(self) -> Iterator[None]:
-        """Hold an export slot for the ``with`` block; raise ApiFault (exports_busy) if none is free."""
+        """Hold an export slot for the ``with`` block; raise ExportsBusy if none is free."""
         if not self._free.acquire(blocking=False):
-            raise ApiFault("exports_busy", seconds=str(EXPORT_RETRY_AFTER_SECONDS))
+            raise ExportsBusy(seconds=str(EXPORT_RETRY_AFTER_SECONDS))
         try:
             yield
         finally:
@@ -139,7 +139,7 @@ class PublicLimits:
 MAX_LOGIN_LENGTH = 200
 """No login is longer; the rate-limit key is truncated to this length."""
 
-_make_attempt_limit = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
+_make_attempt_limit = partial(RateLimit, refusal=TooManyAttempts)
 
 
 @dataclass(frozen=True)
@@ -164,7 +164,7 @@ class SignInLimits:
         limit, so that an attacker elsewhere cannot lock the user out.
 
         Raises:
-            ApiFault: too_many_attempts, with the seconds to wait.
+            TooManyAttempts: with the seconds to wait.
         """
         login = login[:MAX_LOGIN_LENGTH]
         caller_key = f"{login} {device or get_rate_limit_key(ip_address)}"

@@ -3,18 +3,18 @@
 import logging
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from functools import cache, lru_cache
+from functools import cache
 from itertools import product
 from typing import Annotated, Any
 from urllib.parse import quote
 
-from fastapi import Depends, FastAPI, Request
+from fastapi import Depends, Request
 from fastapi.routing import APIRoute
 
 from api.services.queries.next_steps import NextStep
 from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
-from api.web.routing import API_PREFIX
+from api.web.routing import API_PREFIX, get_json_routes
 from suyton.domain.authority import Role
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct
@@ -63,20 +63,12 @@ class ActLink:
     """Fields of the request that follow from the case, such as the council's id; null if there are none."""
 
 
-@lru_cache(maxsize=1)
-def _index_act_routes(app: FastAPI) -> Mapping[tuple[str, str], APIRoute]:
-    routes = (one for one in app.routes if isinstance(one, APIRoute) and one.include_in_schema)
-    return {
-        (one.path.removeprefix(API_PREFIX).split("/")[1], one.name): one for one in routes if one.methods == {"POST"}
-    }
-
-
 class ActLinks:
     """Builds the links of one response. It loads a case only if the URL depends on it, and only once."""
 
     def __init__(self, request: Request) -> None:
         container = get_app_container(request)
-        self._routes = _index_act_routes(request.app)
+        self._routes = get_json_routes(request)
         self._database, self._wording = container.database, container.wording
         self._language = get_request_language(request)
         self._load_case: Any = cache(container.records.get_case)
@@ -105,7 +97,8 @@ class ActLinks:
             if route := self._find_route(step):
                 names = list(route.param_convertors)
                 for values in product(*(self._list_path_values(step, name) for name in names)):
-                    yield route.path.format_map({n: quote(str(v), "") for n, v in zip(names, values, strict=True)})
+                    quoted = {name: quote(str(value), "") for name, value in zip(names, values, strict=True)}
+                    yield API_PREFIX + route.path.format_map(quoted)
         except Unknown:
             return  # the URL depends on a case that does not exist yet
         except (LookupError, AttributeError):
@@ -115,7 +108,9 @@ class ActLinks:
         case_type, name = step.chain.partition(":")[0], str(step.act)
         if case_type == "round" and name in _SHEET_ROUTE_NAMES and self._load_case(step.chain).table:
             name = _SHEET_ROUTE_NAMES[name]
-        return self._routes.get(_ROUTES_OF_OTHER_NAME.get((case_type, name), (f"{case_type}s", name)))
+        collection, name = _ROUTES_OF_OTHER_NAME.get((case_type, name), (f"{case_type}s", name))
+        named = (one for one in self._routes if one.name == name and one.methods == {"POST"})
+        return next((one for one in named if one.path.split("/")[1] == collection), None)
 
     def _list_path_values(self, step: NextStep, name: str) -> list[Any]:
         case_type, _, case_id = step.chain.partition(":")

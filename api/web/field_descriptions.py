@@ -36,7 +36,7 @@ def load_description_tables() -> Mapping[str, Mapping[str, str]]:
     return dict(tables)
 
 
-def describe_fields(document: Json, routes: Iterable[object]) -> None:
+def describe_fields(document: Json, routes: Iterable[APIRoute]) -> None:
     """Describe the fields and parameters in place. The schemas must still be titled like their classes."""
     tables = load_description_tables()
     classes = {one.__name__: one for one in _list_route_classes(routes)}
@@ -76,12 +76,11 @@ def _format_as_markdown(docstring: str) -> str:
     return re.sub(r"\bNone\b", "null", re.sub(r"(^|(?<=\. ))None\b", "Null", " ".join(text.split())))
 
 
-def _list_route_classes(routes: Iterable[object]) -> Iterator[type]:
+def _list_route_classes(routes: Iterable[APIRoute]) -> Iterator[type]:
     """Yield each dataclass and model that the routes take or return, at any depth."""
     pending: list[Any] = []
     for route in routes:
-        if isinstance(route, APIRoute):
-            pending += [route.response_model, *(one.field_info.annotation for one in route.dependant.body_params)]
+        pending += [route.response_model, *(one.field_info.annotation for one in route.dependant.body_params)]
     seen = set()
     while pending:
         hint = pending.pop()

@@ -8,7 +8,7 @@ from urllib.parse import quote
 from starlette.datastructures import FormData, UploadFile
 from starlette.responses import Response, StreamingResponse
 
-from api.errors import ApiFault
+from api.errors import RequestInvalid
 from api.services.files import CHUNK_BYTES
 from api.services.papers.sources import PDF, RenderedFile
 from suyton.adapters.documents.page_pictures import render_page_png
@@ -29,15 +29,15 @@ MISSING_FIELD_MESSAGE = "Field required"
 def require_form_file(fields: FormData) -> UploadFile:
     value = fields.get("file")
     if not isinstance(value, UploadFile):
-        raise ApiFault("request_invalid", **{"body.file": MISSING_FIELD_MESSAGE})
+        raise RequestInvalid(**{"body.file": MISSING_FIELD_MESSAGE})
     return value
 
 
 def read_form_text(fields: FormData, name: str, default: str, max_length: int) -> str:
-    """Return a form field's text; raise ApiFault (request_invalid) if it is too long."""
+    """Return a form field's text; raise RequestInvalid if it is too long."""
     value = fields.get(name, default)
     if not isinstance(value, str) or len(value) > max_length:
-        raise ApiFault("request_invalid", **{f"body.{name}": f"Text of at most {max_length} signs"})
+        raise RequestInvalid(**{f"body.{name}": f"Text of at most {max_length} signs"})
     return value
 
 

@@ -1,6 +1,5 @@
-"""OpenAPI helpers: each operation documents an example response and its problems."""
+"""Builds the OpenAPI document from FastAPI's own, and serves the stored copy."""
 
-import gzip
 import json
 import re
 from collections import Counter, defaultdict
@@ -13,17 +12,20 @@ from typing import Any
 from zlib import crc32
 
 from fastapi import FastAPI, Response
-from fastapi.routing import APIRoute
+from fastapi.routing import APIRoute, iter_route_contexts
 from pydantic import TypeAdapter
 
+from api import errors as faults
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.api_reference import GROUPS, get_operation_group
 from api.web.field_descriptions import describe_fields
+from api.web.route_docs import WORKFLOW_ACT_ERRORS, Error, build_example, get_errors
+from suyton.domain import errors
 from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.version import VERSION
 from suyton.wording import Wording
 
-STORED_DOCUMENT = Path(__file__).with_name("openapi.json.gz")
+STORED_DOCUMENT = Path(__file__).with_name("openapi.json")
 """The document depends on the code alone. ``make names`` writes it, and a test fails if it is out of date."""
 
 PROBLEM_MEDIA_TYPE = "application/problem+json"
@@ -71,35 +73,15 @@ TRANSLATED_REASON_SCHEMA = {
 KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
-ANY_REQUEST_PROBLEMS = ("request_invalid", "parameter_unknown", "unrecordable", "register_away")
-IDEMPOTENCY_PROBLEMS = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
-DATABASE_ACT_PROBLEMS = (*IDEMPOTENCY_PROBLEMS, "not_authorised", "unknown")
-"""Problems of any act, with or without a workflow."""
-WORKFLOW_ACT_PROBLEMS = (
-    *DATABASE_ACT_PROBLEMS,
-    "token_reads_only",
-    "key_needed",
-    "wrong_stage",
-    "step_missing",
-    "not_called_for",
-    "unsettled",
-    "stale_revision",
-    "case_full",
-    "sign_unprintable",
-    "engine_away",
-    "entered_untold",
+_ANY_REQUEST_ERRORS = (faults.RequestInvalid, faults.ParameterUnknown, errors.Unrecordable, faults.DatabaseUnavailable)
+_SIGN_IN_ERRORS = (faults.NotSignedIn, faults.TokenNarrow)
+_COMMON_ERRORS = (
+    *_ANY_REQUEST_ERRORS,
+    *_SIGN_IN_ERRORS,
+    *WORKFLOW_ACT_ERRORS,
+    faults.RequestTooLarge,
+    errors.CaseChanged,
 )
-
-UPLOAD_PROBLEMS = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
-
-_COMMON_PROBLEMS = {
-    *ANY_REQUEST_PROBLEMS,
-    *WORKFLOW_ACT_PROBLEMS,
-    "not_signed_in",
-    "token_narrow",
-    "request_too_large",
-    "case_changed",
-}
 _CASES_WITH_ACTS = {
     "NominationWithActs": "Nomination",
     "RoundWithActs": "BlocRound",
@@ -113,42 +95,6 @@ _PROBLEM_REFERENCE = {"$ref": f"{_SCHEMAS}Problem"}
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
-def build_route_openapi_args(
-    summary: str, example: Any, *codes: str, status: int = 200, public: bool = False
-) -> dict[str, Any]:
-    """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in.
-
-    An ``example`` that is slow to make is passed as a function, which is called when the document is built.
-    """
-    signed_in = () if public else ("not_signed_in", "token_narrow")
-    responses = build_problem_responses(*codes, *signed_in, *ANY_REQUEST_PROBLEMS)
-    responses[status] = {"description": HTTPStatus(status).phrase}
-    if example is not None:
-        EXAMPLES[summary, str(status)] = example
-    if status == 201:
-        responses[status]["headers"] = {"Location": {"description": "Where it is now.", "schema": {"type": "string"}}}
-    return {"summary": summary, "status_code": status, "responses": responses}
-
-
-def build_list_route_openapi_args(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
-    return build_route_openapi_args(
-        summary, lambda: {"items": [_resolve(item)], "next_cursor": ""}, *codes, public=public
-    )
-
-
-def build_file_route_openapi_args(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
-    return build_route_openapi_args(summary, None, *codes, public=public) | {"response_class": Response}
-
-
-def build_database_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
-    """Describe an act that is written to the database without a workflow."""
-    return build_route_openapi_args(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
-
-
-def build_workflow_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
-    return build_route_openapi_args(summary, example, *WORKFLOW_ACT_PROBLEMS, *codes, status=status)
-
-
 def build_operation_id(route: APIRoute) -> str:
     """Build an id from tag and route name (``nominations-withdraw``); plain GETs are ``list`` and ``get``."""
     group, name = re.sub(r"\W", "_", str(next(iter(route.tags), ""))), route.name
@@ -156,14 +102,6 @@ def build_operation_id(route: APIRoute) -> str:
         matched = re.fullmatch(rf"\S*/{group}(/{{\w+}})?", route.path)
         name = name if matched is None else "get" if matched[1] else "list"
     return f"{group}-{name}"
-
-
-def build_problem_responses(*codes: str) -> dict[int | str, dict[str, Any]]:
-    """Group error codes by status; `_share_problem_responses` makes responses of them."""
-    responses: dict[int | str, dict[str, Any]] = {}
-    for code in codes:
-        responses.setdefault(_STATUSES[code], {"description": "", "x-codes": []})["x-codes"].append(code)
-    return responses
 
 
 def build_problem_document(
@@ -235,7 +173,7 @@ def serve_openapi_document(app: FastAPI, url: str) -> None:
 @cache
 def load_openapi_document() -> dict[str, Any]:
     """Read the stored document, and add the version that is running."""
-    document: dict[str, Any] = json.loads(gzip.decompress(STORED_DOCUMENT.read_bytes()))
+    document: dict[str, Any] = json.loads(STORED_DOCUMENT.read_bytes())
     document["info"]["version"] = VERSION
     return document
 
@@ -249,7 +187,12 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     """Build the document to store. It has no version, so that a release alone does not outdate it."""
     document, wording = FastAPI.openapi(app), Wording.load()
     del document["info"]["version"]
-    describe_fields(document, app.routes)
+    routes = [
+        (one.original_route, one.path_format)
+        for one in iter_route_contexts(app.routes)
+        if isinstance(one.original_route, APIRoute) and one.include_in_schema
+    ]
+    describe_fields(document, (route for route, _ in routes))
     restore_published_schema_names(document)
     schemas = document.setdefault("components", {}).setdefault("schemas", {})
     schemas["Problem"] = deepcopy(PROBLEM_SCHEMA)
@@ -259,15 +202,16 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     _add_webhooks(document)
     document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
     document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
-    for path in document["paths"].values():
-        for spec in path.values():
-            _add_examples(spec)
-            _replace_stream_item_schemas(spec)
-            _describe_file_response(spec)
-            _mark_idempotency_key_required(spec)
-            _add_size_and_cursor_error_docs(spec)
-            spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
-    _share_problem_responses(document)
+    error_responses = document["components"].setdefault("responses", {})
+    for route, path in routes:
+        (method,) = route.methods or ()
+        spec = document["paths"][path][method.lower()]
+        _describe_success(route, spec)
+        _add_error_responses(route, spec, error_responses)
+        _replace_stream_item_schemas(spec)
+        _describe_file_response(spec)
+        _mark_idempotency_key_required(spec)
+        spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)
     _open_response_enums(document)
@@ -317,24 +261,33 @@ def _add_alternative(reference: dict[str, Any], union: list[Any] | None, alterna
         union.append(alternative)
 
 
-def _share_problem_responses(document: dict[str, Any]) -> None:
-    """Move each distinct error response to the components, where it stands once.
+def _list_errors(route: APIRoute, spec: dict[str, Any]) -> Iterator[Error]:
+    """Yield the errors that a route names, and those that follow from its inputs."""
+    yield from (*get_errors(route), *_ANY_REQUEST_ERRORS)
+    if "security" in spec:
+        yield from _SIGN_IN_ERRORS
+    if "requestBody" in spec:
+        yield faults.RequestTooLarge
+    if any(one["name"] == "cursor" for one in spec.get("parameters", ())):
+        yield errors.CursorInvalid
 
-    An operation lists the statuses of its own problems. Those of every act or read are its ``default`` response.
+
+def _add_error_responses(route: APIRoute, spec: dict[str, Any], shared: dict[str, Any]) -> None:
+    """Refer to the error responses in `shared`, where each distinct one stands once.
+
+    An operation lists the statuses of its own errors. Those of every act or read are its ``default`` response.
     """
-    shared = document["components"].setdefault("responses", {})
-    for spec in (one for path in document["paths"].values() for one in path.values()):
-        codes_by_status: defaultdict[str, set[str]] = defaultdict(set)
-        for status in [status for status, response in spec["responses"].items() if "x-codes" in response]:
-            codes = {*spec["responses"].pop(status)["x-codes"]}
-            codes_by_status["default" if codes <= _COMMON_PROBLEMS else status] |= codes
-        for status, codes in sorted(codes_by_status.items()):
-            listed = ", ".join(f"`{code}`" for code in sorted(codes))
-            name = (
-                f"{status}-{crc32(listed.encode()):08x}"  # by content, so that it does not depend on other operations
-            )
-            shared[name] = {"description": listed, "content": {PROBLEM_MEDIA_TYPE: {"schema": _PROBLEM_REFERENCE}}}
-            spec["responses"][status] = {"$ref": f"#/components/responses/{name}"}
+    raised = set(_list_errors(route, spec))
+    own_statuses = {_STATUSES[error.code] for error in raised.difference(_COMMON_ERRORS)}
+    codes_by_status: defaultdict[str, list[str]] = defaultdict(list)
+    for code in sorted(error.code for error in raised):
+        codes_by_status[str(_STATUSES[code]) if _STATUSES[code] in own_statuses else "default"].append(code)
+    del spec["responses"]["default"]
+    for status, codes in sorted(codes_by_status.items()):
+        listed = ", ".join(f"`{code}`" for code in codes)
+        name = f"{status}-{crc32(listed.encode()):08x}"  # by content, so that it does not depend on other operations
+        shared[name] = {"description": listed, "content": {PROBLEM_MEDIA_TYPE: {"schema": _PROBLEM_REFERENCE}}}
+        spec["responses"][status] = {"$ref": f"#/components/responses/{name}"}
 
 
 def _extend_case_schemas(schemas: dict[str, Any]) -> None:
@@ -376,16 +329,15 @@ def _add_webhooks(document: dict[str, Any]) -> None:
     }
 
 
-def _add_examples(spec: dict[str, Any]) -> None:
-    """Add an operation's example responses. FastAPI would drop their null values."""
-    for status, response in spec["responses"].items():
-        if (example := EXAMPLES.get((spec["summary"], status))) is not None:
-            content = response.setdefault("content", {}).setdefault("application/json", {})
-            content["example"] = _ANYTHING.dump_python(_resolve(example), mode="json")
-
-
-def _resolve(example: Any) -> Any:
-    return example() if callable(example) else example
+def _describe_success(route: APIRoute, spec: dict[str, Any]) -> None:
+    status = HTTPStatus(route.status_code or HTTPStatus.OK)
+    response = spec["responses"][str(status.value)]
+    response["description"] = status.phrase
+    if status is HTTPStatus.CREATED:
+        response["headers"] = {"Location": {"description": "Where it is now.", "schema": {"type": "string"}}}
+    if (example := build_example(route)) is not None:
+        content = response.setdefault("content", {}).setdefault("application/json", {})
+        content["example"] = _ANYTHING.dump_python(example, mode="json")
 
 
 def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:
@@ -409,16 +361,3 @@ def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
     for one in spec.get("parameters", ()):
         if one["name"] == KEY:
             one |= {"required": True, "schema": KEY_SCHEMA, "description": "New for each act; the same on a retry."}
-
-
-def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
-    """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
-    codes = ["request_too_large"] if "requestBody" in spec else []
-    codes += ["cursor_invalid" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
-    for status, response in build_problem_responses(*codes).items():
-        known = spec["responses"].setdefault(str(status), {"x-codes": []})
-        known["x-codes"] = [*known["x-codes"], *response["x-codes"]]
-
-
-EXAMPLES: dict[tuple[str, str], Any] = {}
-"""Example responses, by the operation's unique summary and the status."""

@@ -1,32 +1,30 @@
 """Paging of the JSON API's collections: each takes ``cursor`` and ``page_size``."""
 
-from collections.abc import Callable
+from collections.abc import Iterable
 from dataclasses import dataclass
-from functools import wraps
 from hashlib import sha256
-from inspect import Parameter, signature
-from typing import Annotated, Any
+from typing import Annotated, Any, TypeVar
 
 from fastapi import Depends, Query
 from pydantic_core import to_json
 
-from api.web.unknown_params import NOT_A_FILTER, find_query_params
+from api.schemas.responses import Listed
 from suyton.domain.errors import CursorInvalid
 
 DEFAULT_PAGE_SIZE = 50
 MAX_PAGE_SIZE = 200
 
-Cursor = Annotated[str, Query(description="`next_cursor` of the page before."), NOT_A_FILTER]
+T = TypeVar("T")
+
+Cursor = Annotated[str, Query(description="`next_cursor` of the page before.")]
 
 
 async def choose_page_size(
     page_size: Annotated[
-        int,
-        Query(ge=0, description=f"The most items on a page, up to {MAX_PAGE_SIZE}; 0 for {DEFAULT_PAGE_SIZE}."),
-        NOT_A_FILTER,
+        int, Query(ge=0, description=f"The most items on a page, up to {MAX_PAGE_SIZE}; 0 for {DEFAULT_PAGE_SIZE}.")
     ] = 0,
     limit: Annotated[
-        int, Query(ge=1, le=MAX_PAGE_SIZE, deprecated=True, description="The older name of `page_size`."), NOT_A_FILTER
+        int, Query(ge=1, le=MAX_PAGE_SIZE, deprecated=True, description="The older name of `page_size`.")
     ] = DEFAULT_PAGE_SIZE,
 ) -> int:
     return min(page_size or limit, MAX_PAGE_SIZE)
@@ -51,9 +49,7 @@ class OptionalPageParams:
 
 async def _get_optional_page(
     cursor: Cursor = "",
-    page_size: Annotated[
-        int, Query(ge=0, description="The most items on a page; 0 for the whole list."), NOT_A_FILTER
-    ] = 0,
+    page_size: Annotated[int, Query(ge=0, description="The most items on a page; 0 for the whole list.")] = 0,
 ) -> OptionalPageParams:
     # Async, so that FastAPI does not run it in the thread pool.
     return OptionalPageParams(cursor, page_size)
@@ -62,28 +58,13 @@ async def _get_optional_page(
 OptionalPage = Annotated[OptionalPageParams, Depends(_get_optional_page)]
 
 
-def add_paging(endpoint: Callable[..., Any]) -> Callable[..., Any]:
-    """Give ``cursor`` and ``page_size`` to an endpoint that returns a whole list; return any other unchanged."""
-    own = signature(endpoint, eval_str=True)
-    is_list = "next_cursor" in getattr(own.return_annotation, "model_fields", ())
-    if not is_list or "cursor" in dict(find_query_params(endpoint, takes_body=False)):
-        return endpoint
-
-    @wraps(endpoint)
-    def list_page(*, page: OptionalPageParams, **given: Any) -> Any:
-        return cut_page(endpoint(**given), page)
-
-    parameters = [*own.parameters.values(), Parameter("page", Parameter.KEYWORD_ONLY, annotation=OptionalPage)]
-    list_page.__signature__ = own.replace(parameters=parameters)  # type: ignore[attr-defined]
-    return list_page
-
-
-def cut_page(whole: Any, page: OptionalPageParams) -> Any:
-    """Cut a page from a whole `Listed`; raise CursorInvalid if the item that the cursor names has left it."""
-    start = _find_position(whole.items, page.cursor) if page.cursor else 0
-    end = start + (page.page_size or len(whole.items))
-    next_cursor = f"{end}.{_hash_item(whole.items[end])}" if end < len(whole.items) else ""
-    return whole.model_copy(update={"items": whole.items[start:end], "next_cursor": next_cursor})
+def cut_page(items: Iterable[T], page: OptionalPageParams) -> Listed[T]:
+    """Cut a page from a whole list; raise CursorInvalid if the item that the cursor names has left it."""
+    whole = list(items)
+    start = _find_position(whole, page.cursor) if page.cursor else 0
+    end = start + (page.page_size or len(whole))
+    next_cursor = f"{end}.{_hash_item(whole[end])}" if end < len(whole) else ""
+    return Listed(items=whole[start:end], next_cursor=next_cursor)
 
 
 def _find_position(items: list[Any], cursor: str) -> int:

@@ -4,6 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import ClassVar
 
+from suyton.domain.errors import DomainError
+
 EXAMPLE_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 """The id of the nomination in the examples."""
 EXAMPLE_FILE = {
@@ -47,5 +49,9 @@ class HasEndpoint:
     """The generated route; not set if the act has a hand-written one."""
     example: ClassVar[Mapping[str, object]] = {}
     """An example JSON body, which OpenAPI shows and the tests and the simulation send."""
-    refusals: ClassVar[str] = ""
-    """The error codes to document besides those of the base classes, separated by spaces."""
+    refusals: ClassVar[tuple[type[DomainError], ...]] = ()
+    """The errors to document besides those of the base classes, and those that every act may meet."""
+
+    @classmethod
+    def list_refusals(cls) -> set[type[DomainError]]:
+        return {refusal for base in cls.__mro__ for refusal in vars(base).get("refusals", ())}

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Annotated, Any, ClassVar, Literal
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind
@@ -48,7 +49,7 @@ class YearWithScores(Opening):
     first_act = OpenRound
     endpoint = Endpoint("", "Open a bloc's round")
     example = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"}
-    refusals = "round_exists rules_missing deadline_in_past plan_needed"
+    refusals = (errors.RoundExists, errors.RulesMissing, errors.DeadlineInPast, errors.PlanNeeded)
 
     def to_first_request(self, actor: Actor) -> OpenRound:
         return OpenRound(actor).with_input_hash(self.scores_due_at)
@@ -66,7 +67,7 @@ class YearWithPlan(Opening):
     endpoint = Endpoint("/launches", "Launch a bloc's round with its plan")
     example = {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
-    refusals = "round_exists rules_missing"
+    refusals = (errors.RoundExists, errors.RulesMissing)
 
     @property
     def scores_due_at(self) -> datetime:
@@ -97,8 +98,17 @@ class Convening(Opening):
     endpoint = Endpoint("", "Convene a sitting of the council")
     example = {"council_id": "hoi-dong-tdkt", "meets_at": "2024-01-15T08:00:00+07:00",
                "nomination_ids": [EXAMPLE_ID]}  # fmt: skip
-    refusals = """no_candidates nomination_not_ready case_held mixed_rules rules_missing
-        not_for_this_body no_seats voting_form_fixed deadline_in_past"""
+    refusals = (
+        errors.NoCandidates,
+        errors.NominationNotReady,
+        errors.CaseHeld,
+        errors.MixedRules,
+        errors.RulesMissing,
+        errors.NotForThisBody,
+        errors.NoSeats,
+        errors.VotingFormFixed,
+        errors.DeadlineInPast,
+    )
 
     def build_empty_sitting(self, sitting_id: str, council: Council, province: Province, at: datetime) -> Sitting:
         return Sitting(
@@ -129,8 +139,13 @@ class Drafting(Opening):
     title: Text
     signer_id: str
     first_act = Draft
-    refusals = """no_candidates nomination_not_ready no_live_assignment chairman_alone
-        drafter_cannot_sign"""
+    refusals = (
+        errors.NoCandidates,
+        errors.NominationNotReady,
+        errors.NoLiveAssignment,
+        errors.ChairmanAlone,
+        errors.DrafterCannotSign,
+    )
 
     def build_empty_draft(self, decision_id: str, award_id: str, province: Province, at: datetime) -> Decision:
         return Decision(
@@ -162,8 +177,17 @@ class Granting(Drafting):
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = """case_held mixed_rules rules_missing mixed_awards mixed_destinations award_already_held award_repeated
-        allowance_used_up allowance_reason_needed"""
+    refusals = (
+        errors.CaseHeld,
+        errors.MixedRules,
+        errors.RulesMissing,
+        errors.MixedAwards,
+        errors.MixedDestinations,
+        errors.AwardAlreadyHeld,
+        errors.AwardRepeated,
+        errors.AllowanceUsedUp,
+        errors.AllowanceReasonNeeded,
+    )
 
     @property
     def terms(self) -> dict[str, Any]:
@@ -192,8 +216,14 @@ class Correction(Drafting):
     endpoint = Endpoint("/{decision_id}/corrections", "Draft a decision that amends names")
     example = {"title": "Sửa đổi tên đơn vị", "names": {EXAMPLE_ID: "Ban Dân tộc tỉnh"},
                "reason": "In sai tên đơn vị", "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = """name_unchanged not_a_grant not_a_recipient already_cancelled dossier_destroyed
-        reason_missing"""
+    refusals = (
+        errors.NameUnchanged,
+        errors.NotAGrant,
+        errors.NotARecipient,
+        errors.AlreadyCancelled,
+        errors.DossierDestroyed,
+        errors.ReasonMissing,
+    )
 
     @property
     def nomination_ids(self) -> tuple[str, ...]:
@@ -218,7 +248,13 @@ class Cancellation(Drafting):
     example = {"title": "Hủy bỏ Cờ thi đua", "nomination_ids": [EXAMPLE_ID],
                "ground": "false_declaration", "reason": "Kết luận thanh tra số 12",
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = "not_a_grant not_a_recipient already_cancelled dossier_destroyed reason_missing"
+    refusals = (
+        errors.NotAGrant,
+        errors.NotARecipient,
+        errors.AlreadyCancelled,
+        errors.DossierDestroyed,
+        errors.ReasonMissing,
+    )
 
     def to_first_request(self, actor: Actor) -> Draft:
         return _build_correct_or_cancel_draft(actor, self)

@@ -245,8 +245,14 @@ class AdmitPerson(OnPerson):
     endpoint = Endpoint("", "Add a person")
     example = {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan",
                "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}  # fmt: skip
-    refusals = """name_has_line_break login_unfit login_taken office_unknown period_reversed
-        deadline_in_past"""
+    refusals = (
+        errors.NameHasLineBreak,
+        errors.LoginUnfit,
+        errors.LoginTaken,
+        errors.OfficeUnknown,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    )
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN_PATTERN.fullmatch(self.login):
@@ -273,7 +279,13 @@ class Appoint(OnPerson):
     endpoint = Endpoint("/offices", "Assign a role")
     example = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01",
                "ends_on": "2026-12-31"}  # fmt: skip
-    refusals = "own_account office_unknown office_held period_reversed deadline_in_past"
+    refusals = (
+        errors.OwnAccount,
+        errors.OfficeUnknown,
+        errors.OfficeHeld,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    )
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
@@ -290,7 +302,7 @@ class Relieve(OnPerson):
     last_day: date | None = None
     endpoint = Endpoint("/relief", "End a role now")
     example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    refusals = "own_account office_not_held"
+    refusals = (errors.OwnAccount, errors.OfficeNotHeld)
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_role_and_scope(self.office)
@@ -314,8 +326,14 @@ class EnterAbsence(OnPerson):
     endpoint = Endpoint("/absences", "Name a substitute for an absent person")
     example = {"substitute": "van-thu", "begins_on": "2026-12-28", "ends_on": "2026-12-30",
                "reason": "Nghỉ phép"}  # fmt: skip
-    refusals = """nothing_to_pass_on substitute_unfit own_substitute substitute_away period_reversed
-        deadline_in_past"""
+    refusals = (
+        errors.NothingToPassOn,
+        errors.SubstituteUnfit,
+        errors.OwnSubstitute,
+        errors.SubstituteAway,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    )
 
     def compute_period(self, at: datetime) -> tuple[datetime, datetime]:
         """Return the start of the absence (not before ``at``) and its end."""
@@ -367,7 +385,7 @@ class RenewAccess(OnPerson):
     reason: Reason
     endpoint = Endpoint("/access", "Reset a password")
     example = {"reason": "Quên mật khẩu"}
-    refusals = "own_account"
+    refusals = (errors.OwnAccount,)
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
         return True
@@ -379,7 +397,7 @@ class RenamePerson(OnPerson):
     name: str
     endpoint = Endpoint("/name", "Enter a person's new name")
     example = {"name": "Nguyễn Thị Lan"}
-    refusals = "own_account name_has_line_break"
+    refusals = (errors.OwnAccount, errors.NameHasLineBreak)
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         facts = {"former_name": case.name, "new_name": self.name}
@@ -400,7 +418,7 @@ class DismissPerson(OnPerson):
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = "own_account unknown office_not_held office_held"
+    refusals = (errors.OwnAccount, errors.Unknown, errors.OfficeNotHeld, errors.OfficeHeld)
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
@@ -429,7 +447,7 @@ class ReadmitPerson(OnPerson):
     reason: Reason
     endpoint = Endpoint("/return", "Reopen a person's account")
     example = {"reason": "Trở lại làm việc"}
-    refusals = "own_account"
+    refusals = (errors.OwnAccount,)
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return Change(replace(case, closes_at=None))

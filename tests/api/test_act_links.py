@@ -52,8 +52,8 @@ def build_links(case):
         wording=WORDING,
         records=SimpleNamespace(get_case=lambda chain: case),
     )
-    app = type("App", (), {"routes": ROUTES, "state": SimpleNamespace(container=container)})
-    return app, ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
+    app = SimpleNamespace(state=SimpleNamespace(container=container, json_routes=ROUTES))
+    return ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))
 
 
 def build_cases_that_call_for(step):
@@ -79,17 +79,17 @@ def build_cases_that_call_for(step):
 def test_every_act_that_a_person_can_be_asked_for_has_a_link(noun):
     steps = [one for one in (*STEPS_OF_PEOPLE, *STEPS_ON_OTHER_CASES) if one.chain.startswith(noun)]
     for step, case in [(one, case) for one in steps for case in build_cases_that_call_for(one)]:
-        app, links = build_links(case)
+        links = build_links(case)
         hrefs = list(links.list_hrefs(step))
         assert hrefs, step
         for href in hrefs:
-            name = find_route_name(app, {"method": "POST", "href": href})
+            name = find_route_name({"method": "POST", "href": href})
             assert name == step.act or step.act not in {one.act for one in REQUESTS} or noun != "nomination"
 
 
 @pytest.mark.parametrize("case", [replace(cases.bloc_round(), paper_counts=PENDING), replace(ENTERED, ballot_id="b1")])
 def test_the_link_to_confirm_a_count_from_paper_names_that_count(case):
-    (act,) = build_links(case)[1].list_acts([NextStep(case.chain, "confirm_paper_count", Role.STANDING_OFFICER)])
+    (act,) = build_links(case).list_acts([NextStep(case.chain, "confirm_paper_count", Role.STANDING_OFFICER)])
     assert act.href.endswith(f"/{case.id}/paper-counts/{PENDING[0].ballot_id}/confirmation")
 
 

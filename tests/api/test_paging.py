@@ -6,7 +6,7 @@ from api.routes.routers import ROUTES
 from api.schemas.responses import Listed
 from api.web.paging import OptionalPageParams, cut_page
 from suyton.domain.errors import CursorInvalid
-from tests.api.callers import API, code
+from tests.api.callers import code
 
 
 def test_every_collection_takes_a_page_size_and_a_cursor():
@@ -43,14 +43,14 @@ async def test_a_collection_that_came_whole_still_does(auditor):
 
 
 def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():
-    first = cut_page(Listed(items=[*"abcde"]), OptionalPageParams("", 2))
-    assert cut_page(Listed(items=[*"cde"]), OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
+    first = cut_page("abcde", OptionalPageParams("", 2))
+    assert cut_page("cde", OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
     with pytest.raises(CursorInvalid):
-        cut_page(Listed(items=[*"abde"]), OptionalPageParams(first.next_cursor, 2))
+        cut_page("abde", OptionalPageParams(first.next_cursor, 2))
 
 
 def test_equal_items_do_not_make_the_pages_endless():
-    equal = Listed(items=[*"aaa"])
+    equal = "aaa"
     last = cut_page(equal, OptionalPageParams(cut_page(equal, OptionalPageParams("", 2)).next_cursor, 2))
     assert (last.items, last.next_cursor) == (["a"], "")
 
@@ -58,7 +58,7 @@ def test_equal_items_do_not_make_the_pages_endless():
 async def test_every_collection_without_an_id_in_its_path_can_be_paged(auditor, admin):
     paths = [one.path for one in ROUTES if one.methods == {"GET"} and "cursor" in one.query_param_names]
     paged = 0
-    for path in (one.removeprefix(API) for one in paths if "{" not in one):
+    for path in (one for one in paths if "{" not in one):
         reader = admin if path in {"/people", "/subscriptions"} else auditor
         first = await reader.ask(path, page_size=1)
         assert first.status_code < 500, path

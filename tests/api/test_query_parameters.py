@@ -4,7 +4,8 @@ import pytest
 
 from api.routes import events
 from api.routes.routers import ROUTES
-from api.web.routing import JsonRoute, list_filters
+from api.web.routing import JsonRoute
+from api.web.unknown_params import NOT_FILTERS
 from tests.api.callers import API, code
 
 IGNORED = "X-Ignored-Parameters"
@@ -70,10 +71,9 @@ def test_every_json_route_checks_its_parameters():
     assert [one.path for one in (*ROUTES, *events.router.routes) if not isinstance(one, JsonRoute)] == []
 
 
-def test_the_filters_are_those_that_fastapi_finds_in_the_routes():
+def test_each_parameter_that_is_listed_as_no_filter_exists():
     names = {name for route in (*ROUTES, *events.router.routes) for name in route.query_param_names}
-    assert list_filters() <= names
-    assert names - list_filters() == {"cursor", "page_size", "limit", "page", "wait", "name", "ending", "a", "b"}
+    assert names > NOT_FILTERS
 
 
 async def test_only_a_query_of_the_archive_must_name_the_year(unit):

@@ -9,13 +9,13 @@ from tests.support.slow_tests import KEPT, SLOW, has_only_slow_tests, is_slow
 def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
     changed = [
         "suyton/adapters/ballot_encryption/key_folder.py",
-        "tests/api/test_routing.py",
+        "tests/api/test_paging.py",
         "tests/api/test_deleted.py",
         "suyton/papers/money_table.py",
         "api/templates/unit/page.html",
     ]
     chosen = set(choose_tests(changed))
-    assert {*QUICK_SET, "tests/adapters/ballot_encryption/test_key_folder.py", "tests/api/test_routing.py"} <= chosen
+    assert {*QUICK_SET, "tests/adapters/ballot_encryption/test_key_folder.py", "tests/api/test_paging.py"} <= chosen
     assert not {"tests/api/test_deleted.py", "tests/domain/round/test_score_table.py"} & chosen
     assert "tests/pages/features/reports/test_yearly_tables.py" not in chosen
 
@@ -36,7 +36,7 @@ def test_every_listed_test_exists():
 def test_a_kept_test_is_an_exception_from_a_slow_entry():
     assert [entry for entry in KEPT if not entry.startswith(SLOW) or is_slow(entry)] == []
     assert is_slow("tests/workflows/test_paths.py::test_any")
-    assert not is_slow("tests/api/test_routing.py::test_any")
+    assert not is_slow("tests/api/test_paging.py::test_any")
 
 
 def test_a_file_with_a_quick_test_is_collected():

@@ -2,19 +2,13 @@
 
 from dataclasses import is_dataclass
 
-from api.web.openapi import load_openapi_document
+from api.web.openapi import STORED_DOCUMENT, load_openapi_document
 from tests.compatibility.client_stubs import STUBS, render_stubs
-from tests.compatibility.published_names import (
-    TRAVELLING,
-    build_current_document,
-    list_current_names,
-    read_snapshot,
-    read_stored_document,
-)
+from tests.compatibility.published_names import TRAVELLING, build_current_document, list_current_names, read_snapshot
 
 
 async def test_the_stored_openapi_document_is_the_one_that_the_routes_give():
-    is_current = await build_current_document() == read_stored_document()  # too long for pytest to show a difference
+    is_current = await build_current_document() == STORED_DOCUMENT.read_bytes()  # too long for pytest to show
     assert is_current, "run `make names`"
 
 

@@ -6,6 +6,7 @@ import subprocess
 
 from starlette.routing import Match
 
+from api.routes.routers import ROUTES
 from tests.api.callers import API, code, sign_in_client
 from tests.support.documented import ROOT
 
@@ -20,10 +21,11 @@ async def run_from_root(*command):
     return done.stdout
 
 
-def find_route_name(app, link):
+def find_route_name(link):
     """Return the name of the documented route that a link's method and href lead to."""
-    scope = {"type": "http", "method": link["method"], "path": link["href"], "headers": []}
-    return next(one.name for one in app.routes if one.matches(scope)[0] is Match.FULL and one.include_in_schema)
+    assert link["href"].startswith(API)
+    scope = {"type": "http", "method": link["method"], "path": link["href"].removeprefix(API), "headers": []}
+    return next(one.name for one in ROUTES if one.include_in_schema and one.matches(scope)[0] is Match.FULL)
 
 
 class Users:

@@ -271,7 +271,7 @@ async def test_every_link_of_a_task_or_a_case_is_a_route(played, users):
         for case_type, _, case_id in {task["subject"].partition(":") for task in tasks}:
             if case_type in {"nomination", "round", "sitting", "decision"}:
                 offered += (await user.read(f"/{case_type}s/{case_id}"))["next_acts"]
-        routes |= {find_route_name(played.app, link) for link in (*tasks, *offered)}
+        routes |= {find_route_name(link) for link in (*tasks, *offered)}
     assert routes >= {"resubmit", "submit_self_sheet", "adopt_sheets", "cast", "give_opinion", "sign"}
 
 

@@ -9,11 +9,11 @@ from typing import Any
 
 import httpx
 import pytest
-from fastapi import FastAPI
-from fastapi.routing import APIRoute
+from fastapi import APIRouter, FastAPI
+from fastapi.routing import RouteContext, iter_route_contexts
 
 from api.pages import routers as page_routers
-from api.routes.routers import ROUTES
+from api.routes.routers import ROUTERS
 from api.web.routing import API_PREFIX
 from suyton.demo import province
 from suyton.domain.nomination import nomination
@@ -94,13 +94,17 @@ PROPOSAL = {"award_id": MERIT, "dossier": []}
 RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
-def every_route(method: str) -> list[APIRoute]:
-    """All that the application answers to. Who listens for events is not answered soon."""
-    every = (*page_routers.ROUTES, *ROUTES)
-    return [one for one in every if method in one.methods and one.path != "/events"]
+def every_route(method: str) -> list[RouteContext]:
+    """List the routes of the pages and the JSON API, without the stream of events, which is not answered soon."""
+    site = APIRouter()
+    for router in page_routers.ROUTERS:
+        site.include_router(router)
+    for router in ROUTERS:
+        site.include_router(router, prefix=API_PREFIX)
+    return [one for one in iter_route_contexts(site.routes) if method in one.methods and one.path != "/events"]
 
 
-def build_url(route: APIRoute, named: Mapping[str, str]) -> str | None:
+def build_url(route: RouteContext, named: Mapping[str, str]) -> str | None:
     """Build the route's URL with these ids, or None for what belongs to one person alone.
 
     A new kind of URL parameter must be added above.
@@ -122,7 +126,7 @@ def build_url(route: APIRoute, named: Mapping[str, str]) -> str | None:
     return route.path.format(**given) + (f"?{asks}" if asks else "")
 
 
-def pairs(method: str) -> Iterator[tuple[APIRoute, str, str]]:
+def pairs(method: str) -> Iterator[tuple[RouteContext, str, str]]:
     """Pair each route's URL for something hidden with its URL for something nonexistent."""
     for route in every_route(method):
         there, missing = (build_url(route, named) for named in (THERE, MISSING))

@@ -9,8 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes.routers import ROUTES
-from api.web.openapi import EXAMPLES
-from api.web.routing import API_PREFIX
+from api.web.route_docs import build_example
 from suyton.domain.procedure import Procedure, Transition
 
 
@@ -86,11 +85,13 @@ def _find_rows() -> Iterator[Row]:
 def _find_moves() -> Iterator[Move]:
     """Match routes and rows by the audit tag in each route's documented receipt."""
     for route in ROUTES:
-        tag = re.search(r"\btag='([^']+)'", repr(EXAMPLES.get((route.summary, str(route.status_code)))))
+        if "POST" not in route.methods or not route.include_in_schema:
+            continue
+        tag = re.search(r"\btag='([^']+)'", repr(build_example(route)))
         hints = [one.field_info.annotation for one in route.dependant.body_params]
         bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
         takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})
-        if "POST" not in route.methods or not (tag or route.name == "cast"):
+        if not (tag or route.name == "cast"):
             continue
         if takes_upload and route.name not in UPLOADS:
             continue
@@ -102,14 +103,13 @@ def _find_moves() -> Iterator[Move]:
         fields = bodies[0].model_fields if bodies else {}
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
         takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
-        path = route.path.removeprefix(API_PREFIX)
         name = f"{case_type}.{route.name}"
-        yield Move(case_type, name, path, fields, example, rows, takes_revision, takes_upload)
+        yield Move(case_type, name, route.path, fields, example, rows, takes_revision, takes_upload)
 
 
 ROWS = tuple(_find_rows())
 MOVES = {move.name: move for move in _find_moves()}
-READS = tuple(route.path.removeprefix(API_PREFIX) for route in ROUTES if "GET" in route.methods)
+READS = tuple(route.path for route in ROUTES if "GET" in route.methods)
 
 STARTED_BY = {
     "place_on_agenda": ("sitting.convene", "sitting.convene", "sitting.add_items"),

@@ -7,7 +7,7 @@ from typing import BinaryIO
 
 from fastapi.responses import StreamingResponse
 
-from api.errors import ApiFault
+from api.errors import LogUnsigned
 from api.services.papers.of_meetings import (
     RoundPaper,
     SittingPaper,
@@ -89,7 +89,7 @@ def _pack_case_zip(
         log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains]),
     )
     if key is None or not proofs:
-        raise ApiFault("log_unsigned")
+        raise LogUnsigned()
     entries = log.list_entries_with_positions([chain, *extra_chains])
     content = build_case_history_paper(
         case.title,

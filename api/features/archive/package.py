@@ -9,7 +9,7 @@ from typing import Any, BinaryIO
 
 from fastapi.responses import StreamingResponse
 
-from api.errors import ApiFault
+from api.errors import LogUnsigned
 from api.features.archive.downloads import build_case_file, list_named_papers
 from api.services.queries.retention import (
     Dossier,
@@ -42,7 +42,7 @@ def stream_archive_package(container: Container, province_id: str, year: int, at
     if not dossiers:
         raise NothingToHandOver(year=year)
     if container.database.log.public_key is None:
-        raise ApiFault("log_unsigned")
+        raise LogUnsigned()
     package = ArchivePackage(container, province_id, year, dossiers, at)
     headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always

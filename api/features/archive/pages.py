@@ -1,14 +1,15 @@
 """The download of the archive package from the province's settings."""
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.archive.package import stream_archive_package
 from api.pages.admin.provinces import check_archive_access
 from api.pages.base.context import SignedIn
 from api.schemas.fields import Year
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 
-router = create_page_router("/provinces")
+router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 
 
 @router.get("/{province_id}/archive/package")

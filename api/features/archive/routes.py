@@ -1,30 +1,31 @@
 """JSON API: download case files and the archive package."""
 
+from fastapi import APIRouter, Response
 from starlette.responses import StreamingResponse
 
+from api.errors import ExportsBusy, LogUnsigned
 from api.features.archive import downloads as case_files
 from api.features.archive.package import stream_archive_package
 from api.routes.query_params import CallerVisibility
 from api.schemas.fields import Year
-from api.services.visibility import (
-    check_visible,
-)
+from api.services.visibility import check_visible
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import (
-    build_file_route_openapi_args,
-)
-from api.web.routing import create_json_router
+from api.web.route_docs import describe_errors
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 
-nominations_router = create_json_router("/nominations", tags=["nominations"])
-decisions_router = create_json_router("/decisions", tags=["decisions"])
-archive_router = create_json_router("/provinces", tags=["organisation"])
+nominations_router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
+decisions_router = APIRouter(prefix="/decisions", tags=["decisions"], route_class=JsonRoute)
+archive_router = APIRouter(prefix="/provinces", tags=["organisation"], route_class=JsonRoute)
 
 
 @nominations_router.get(
     "/{nomination_id}/case-file",
     name="case_file",
-    **build_file_route_openapi_args("A nomination's case file", "unknown", "log_unsigned"),
+    summary="A nomination's case file",
+    response_class=Response,
+    responses=describe_errors(errors.Unknown, LogUnsigned),
 )
 def download_nomination_case_file(
     nomination_id: str, visibility: CallerVisibility, container: AppContainer
@@ -40,7 +41,9 @@ def download_nomination_case_file(
 @decisions_router.get(
     "/{decision_id}/case-file",
     name="case_file",
-    **build_file_route_openapi_args("A decision's case file", "unknown", "log_unsigned"),
+    summary="A decision's case file",
+    response_class=Response,
+    responses=describe_errors(errors.Unknown, LogUnsigned),
 )
 def download_decision_case_file(
     decision_id: str, visibility: CallerVisibility, container: AppContainer
@@ -52,9 +55,9 @@ def download_decision_case_file(
 @archive_router.get(
     "/{province_id}/archive/package",
     name="archive_package",
-    **build_file_route_openapi_args(
-        "The package for the historical archive", "unknown", "log_unsigned", "nothing_to_hand_over", "exports_busy"
-    ),
+    summary="The package for the historical archive",
+    response_class=Response,
+    responses=describe_errors(errors.Unknown, LogUnsigned, errors.NothingToHandOver, ExportsBusy),
 )
 def download_archive_package(
     province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer

@@ -3,6 +3,7 @@
 from functools import partial
 from itertools import count, islice
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.exemplars.queries import (
@@ -24,13 +25,9 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import (
-    AnyReceipt,
-    Form,
-    parse_year,
-)
+from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.visibility import check_visible, get_visible_nomination, may_read_unit_data
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn, ListFact
@@ -46,7 +43,7 @@ from suyton.domain.features.exemplars.model import (
 )
 from suyton.domain.features.exemplars.public_view import build_public_exemplar
 
-router = create_page_router("/exemplars")
+router = APIRouter(prefix="/exemplars", route_class=SnapshotRoute)
 
 ADOPTER_REQUESTS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
 AUTHOR_REQUESTS = tuple(one for one in of_exemplar.REQUESTS if one not in ADOPTER_REQUESTS)

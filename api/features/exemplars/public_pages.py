@@ -3,6 +3,7 @@
 from collections import Counter
 from dataclasses import replace
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.exemplars.pages import list_own_units_that_may_adopt
@@ -13,10 +14,10 @@ from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import parse_year
 from api.services.visibility import may_read_unit_data
 from api.web.auth.identity import get_client_ip
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.features.exemplars.public_view import ExemplarFilter, build_public_exemplar
 
-router = create_page_router("/exemplars")
+router = APIRouter(prefix="/exemplars", route_class=SnapshotRoute)
 
 
 def _parse_exemplar_filter(ctx: PageContext) -> ExemplarFilter:

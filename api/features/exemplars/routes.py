@@ -3,25 +3,28 @@
 from decimal import Decimal
 from typing import Annotated
 
-from fastapi import Depends, Request, Response
+from fastapi import APIRouter, Depends, Request, Response
 
+from api.errors import TooManyRequests
 from api.features.exemplars import queries as reading
 from api.features.exemplars.schemas import EXEMPLAR
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.query_params import CallerVisibility, YearOrDefault, describe_public_operation
+from api.routes.query_params import CallerVisibility, YearOrDefault, rate_limit_public_reads
 from api.schemas.examples import AT
 from api.schemas.responses import Listed
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.auth.identity import get_client_ip
 from api.web.container import AppContainer
-from api.web.openapi import build_file_route_openapi_args, build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe, describe_errors, describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 from suyton.domain.features.exemplars.model import Exemplar, Uptake
 from suyton.domain.features.exemplars.public_view import ExemplarFilter, ShownExemplar, build_public_exemplar
 from suyton.domain.features.exemplars.requests import REQUESTS, OpenExemplar
 from suyton.domain.features.exemplars.suggestions import ExemplarSuggestion
 
-router = create_json_router("/exemplars", tags=["exemplars"])
+router = APIRouter(prefix="/exemplars", tags=["exemplars"], route_class=JsonRoute)
 
 _EXAMPLE_EXEMPLAR = build_public_exemplar(EXEMPLAR, lambda _: EXEMPLAR.award.honoured_name)
 _SUGGESTED = ExemplarSuggestion(
@@ -33,19 +36,23 @@ _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
 @router.get(
     "/published",
     name="list_published",
-    **describe_public_operation(build_list_route_openapi_args, "Published models", _EXAMPLE_EXEMPLAR),
+    summary="Published models",
+    responses=describe_list(_EXAMPLE_EXEMPLAR, TooManyRequests),
+    dependencies=[Depends(rate_limit_public_reads)],
 )
 def list_published_exemplars(
-    container: AppContainer, filters: Annotated[ExemplarFilter, Depends()]
+    container: AppContainer, filters: Annotated[ExemplarFilter, Depends()], page: OptionalPage
 ) -> Listed[ShownExemplar]:
     """List all published exemplars, the most widely applied first. `q` ignores diacritics."""
-    return Listed(items=filters.filter_and_sort(reading.list_published_exemplars(container)))
+    return cut_page(filters.filter_and_sort(reading.list_published_exemplars(container)), page)
 
 
 @router.get(
     "/published/{exemplar_id}",
     name="get_published",
-    **describe_public_operation(build_route_openapi_args, "A published model", _EXAMPLE_EXEMPLAR, "unknown"),
+    summary="A published model",
+    responses=describe(_EXAMPLE_EXEMPLAR, errors.Unknown, TooManyRequests),
+    dependencies=[Depends(rate_limit_public_reads)],
 )
 def get_published_exemplar(exemplar_id: str, container: AppContainer) -> ShownExemplar:
     """Get a published exemplar. Refresh any copy at each of its events, and delete it on a 404."""
@@ -57,7 +64,9 @@ def get_published_exemplar(exemplar_id: str, container: AppContainer) -> ShownEx
 @router.get(
     "/published/{exemplar_id}/papers/{sha256}",
     name="download",
-    **build_file_route_openapi_args("A file of a published model", "unknown", "too_many_requests", public=True),
+    summary="A file of a published model",
+    response_class=Response,
+    responses=describe_errors(errors.Unknown, TooManyRequests),
 )
 def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request, container: AppContainer) -> Response:
     """Download a file. A picture is returned as a small JPEG without camera metadata."""
@@ -66,22 +75,22 @@ def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request
 
 
 @router.get(
-    "/suggestions", name="suggestions", **build_list_route_openapi_args("Cases that could be models", _SUGGESTED)
+    "/suggestions", name="suggestions", summary="Cases that could be models", responses=describe_list(_SUGGESTED)
 )
 def list_exemplar_suggestions(
-    year: YearOrDefault, visibility: CallerVisibility, container: AppContainer
+    year: YearOrDefault, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
 ) -> Listed[ExemplarSuggestion]:
     """List those who lead a bloc by score or were praised by several bodies. For the central offices."""
-    return Listed(items=container.database.exemplars.suggest_exemplars(year, visibility))
+    return cut_page(container.database.exemplars.suggest_exemplars(year, visibility), page)
 
 
-@router.get("", **build_list_route_openapi_args("The models of the units that I may read", EXEMPLAR))
-def list_exemplars(visibility: CallerVisibility, container: AppContainer) -> Listed[Exemplar]:
+@router.get("", summary="The models of the units that I may read", responses=describe_list(EXEMPLAR))
+def list_exemplars(visibility: CallerVisibility, container: AppContainer, page: OptionalPage) -> Listed[Exemplar]:
     """List all readable exemplars at any stage, most recent stage change first."""
-    return Listed(items=reading.list_exemplars_of_visible_units(container, visibility))
+    return cut_page(reading.list_exemplars_of_visible_units(container, visibility), page)
 
 
-@router.get("/{exemplar_id}", **build_route_openapi_args("A model", EXEMPLAR, "unknown"))
+@router.get("/{exemplar_id}", summary="A model", responses=describe(EXEMPLAR, errors.Unknown))
 def get_exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppContainer) -> Exemplar:
     """Get an exemplar with its consents. For its unit and the province's central offices."""
     model = container.records.get_exemplar(exemplar_id)
@@ -92,7 +101,8 @@ def get_exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppC
 @router.get(
     "/{exemplar_id}/uptakes/{unit_id}",
     name="uptake",
-    **build_route_openapi_args("How a unit applies a model", _UPTAKE, "unknown"),
+    summary="How a unit applies a model",
+    responses=describe(_UPTAKE, errors.Unknown),
 )
 def get_exemplar_adoption(
     exemplar_id: str, unit_id: str, visibility: CallerVisibility, container: AppContainer

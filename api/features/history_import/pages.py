@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Annotated
 
-from fastapi import Query
+from fastapi import APIRouter, Query
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
@@ -16,11 +16,7 @@ from api.features.history_import.columns import UNSTORED_FIELDS, HistoryFormat
 from api.features.history_import.review import HistoryList
 from api.features.history_import.service import HISTORY_LIST
 from api.features.history_import.setting import load_history_setting
-from api.features.list_import.forms import (
-    read_previewed_hashes,
-    read_row_filter,
-    read_spreadsheet_and_mapping,
-)
+from api.features.list_import.forms import read_previewed_hashes, read_row_filter, read_spreadsheet_and_mapping
 from api.features.list_import.preview_table import arrange_preview
 from api.pages.base.bulk_acts import REFRESH_SECONDS
 from api.pages.base.context import PageContext, SignedIn
@@ -29,7 +25,7 @@ from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, F
 from api.services.visibility import check_visible
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.audit import Receipt, hash_user_input
@@ -38,7 +34,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import FactInvalid, ListChanged
 from suyton.domain.features.history_import.model import PROCEDURE, HistoryImport, ImportAct
 
-router = create_page_router("/history-imports")
+router = APIRouter(prefix="/history-imports", route_class=SnapshotRoute)
 
 RECORDS_PER_PAGE = 100
 EARLIER_IMPORT = "earlier_import"

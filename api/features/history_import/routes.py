@@ -3,7 +3,7 @@
 import re
 from typing import Annotated
 
-from fastapi import Query
+from fastapi import APIRouter, Query
 from starlette.concurrency import run_in_threadpool
 
 from api.features.history_import.review import HistoryList
@@ -20,20 +20,26 @@ from api.routes.query_params import YearOrDefault
 from api.schemas.examples import example_receipt
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey
-from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args, build_route_openapi_args
-from api.web.paging import Cursor
-from api.web.routing import create_json_router
-from api.web.unknown_params import NOT_A_FILTER
+from api.web.paging import Cursor, OptionalPage, cut_page
+from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.features.history_import.store import RecordToReview
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
-from suyton.domain.errors import CursorInvalid
 from suyton.domain.features.history_import.model import STARTED, UNDO_STARTED, HistoryImport, ImportStage
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.rules.terms import SubjectKind
 
-router = create_json_router(tags=["lists"])
+router = APIRouter(tags=["lists"], route_class=JsonRoute)
 
-_READING_PROBLEMS = ("not_authorised", "fact_invalid", "unknown", "document_missing", "store_away", "checker_busy")
+_READING_ERRORS = (
+    errors.NotAuthorised,
+    errors.FactInvalid,
+    errors.Unknown,
+    errors.DocumentMissing,
+    errors.StoreUnavailable,
+    errors.CheckerBusy,
+)
 _STATUS = HistoryImportStatus("h-4f1c0a9e27", ImportStage.IMPORTING, "9f" * 32, False, 12, 40, 5200, 610, 0)
 _TO_REVIEW = RecordToReview(Subject("3f2a9c41d07b", SubjectKind.INDIVIDUAL, "Lê Văn An", "son-ha", "so-noi-vu"), None)
 _CHAIN = f"history_import:{_STATUS.id}"
@@ -49,7 +55,8 @@ def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, Hi
 
 @router.post(
     "/history-imports/preview",
-    **build_route_openapi_args("Preview a list of earlier awards", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
+    summary="Preview a list of earlier awards",
+    responses=describe(PREVIEW_EXAMPLE, *_READING_ERRORS),
 )
 def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
     """Show how the spreadsheet is read, with a page of its rows, and count what it would add. This changes nothing."""
@@ -59,14 +66,15 @@ def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
 
 @router.post(
     "/history-imports",
-    **build_database_act_openapi_args(
-        "Import earlier awards",
+    summary="Import earlier awards",
+    status_code=201,
+    responses=describe(
         example_receipt(_CHAIN, STARTED, ImportStage.IMPORTING),
-        *_READING_PROBLEMS,
-        "list_faulty",
-        "list_changed",
-        "history_import_running",
-        status=201,
+        *DATABASE_ACT_ERRORS,
+        *_READING_ERRORS,
+        errors.ListFaulty,
+        errors.ListChanged,
+        errors.HistoryImportRunning,
     ),
 )
 async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
@@ -77,16 +85,16 @@ async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyK
     return await listed.start_import(await run_in_threadpool(listed.check), key, body.confirms)
 
 
-@router.get("/history-imports", **build_list_route_openapi_args("Imports of earlier awards", _STATUS))
-def list_history_imports(ctx: Importer) -> Listed[HistoryImportStatus]:
+@router.get("/history-imports", summary="Imports of earlier awards", responses=describe_list(_STATUS))
+def list_history_imports(ctx: Importer, page: OptionalPage) -> Listed[HistoryImportStatus]:
     """List the province's imports, newest first, for its central offices."""
     is_readable = ctx.visibility.can_read_whole_province(ctx.province_id)
     found = ctx.database.history_imports.list_imports(ctx.province_id) if is_readable else []
-    return Listed(items=[HistoryImportStatus.from_progress(one) for one in found])
+    return cut_page([HistoryImportStatus.from_progress(one) for one in found], page)
 
 
 @router.get(
-    "/history-imports/{import_id}", **build_route_openapi_args("An import of earlier awards", _STATUS, "unknown")
+    "/history-imports/{import_id}", summary="An import of earlier awards", responses=describe(_STATUS, errors.Unknown)
 )
 def get_history_import(import_id: str, ctx: Importer) -> HistoryImportStatus:
     """Get the progress of an import, or of its undo."""
@@ -95,26 +103,25 @@ def get_history_import(import_id: str, ctx: Importer) -> HistoryImportStatus:
 
 @router.get(
     "/history-imports/{import_id}/records-to-review",
-    **build_list_route_openapi_args("Imported records to review", _TO_REVIEW, "unknown"),
+    summary="Imported records to review",
+    responses=describe_list(_TO_REVIEW, errors.Unknown),
 )
 def list_imported_records_to_review(
     import_id: str,
     ctx: Importer,
     cursor: Cursor = "",
     page_size: Annotated[
-        int,
-        Query(ge=0, description=f"The most items on a page, up to {RECORDS_PER_PAGE}; 0 for that many."),
-        NOT_A_FILTER,
+        int, Query(ge=0, description=f"The most items on a page, up to {RECORDS_PER_PAGE}; 0 for that many.")
     ] = 0,
     page: Annotated[
-        int | None, Query(ge=1, le=10_000, deprecated=True, description="From 1, instead of `cursor`."), NOT_A_FILTER
+        int | None, Query(ge=1, le=10_000, deprecated=True, description="From 1, instead of `cursor`.")
     ] = None,
 ) -> Listed[RecordToReview]:
     """List the records that were kept apart from a possible namesake or have no unit."""
     case = ctx.acts.history.get_visible_progress(ctx.visibility, import_id).case
     size = min(page_size or RECORDS_PER_PAGE, RECORDS_PER_PAGE)
     if cursor and not re.fullmatch("[0-9]{1,9}", cursor):
-        raise CursorInvalid()
+        raise errors.CursorInvalid()
     offset = (page - 1) * size if page else int(cursor or 0)
     found = ctx.database.history_imports.list_records_to_review(case, offset, size + 1)
     # No cursor beside a page number: a client that follows cursors would read the later pages twice.
@@ -123,13 +130,14 @@ def list_imported_records_to_review(
 
 @router.post(
     "/history-imports/{import_id}/undo",
-    **build_database_act_openapi_args(
-        "Undo an import of earlier awards",
+    summary="Undo an import of earlier awards",
+    responses=describe(
         example_receipt(_CHAIN, UNDO_STARTED, ImportStage.UNDOING),
-        "not_authorised",
-        "unknown",
-        "wrong_stage",
-        "reason_missing",
+        *DATABASE_ACT_ERRORS,
+        errors.NotAuthorised,
+        errors.Unknown,
+        errors.WrongStage,
+        errors.ReasonMissing,
     ),
 )
 async def undo_history_import(import_id: str, body: HistoryUndoBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
@@ -139,7 +147,8 @@ async def undo_history_import(import_id: str, body: HistoryUndoBody, ctx: Import
 
 @router.get(
     "/statistics/imported-awards",
-    **build_route_openapi_args("Imported awards of a year", ImportedAwardCounts(2023, {"advanced_worker": 4120})),
+    summary="Imported awards of a year",
+    responses=describe(ImportedAwardCounts(2023, {"advanced_worker": 4120})),
 )
 def count_imported_awards(year: YearOrDefault, ctx: Importer) -> ImportedAwardCounts:
     """Count the imported awards that the caller may read. All other statistics leave them out."""

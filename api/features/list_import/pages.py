@@ -1,5 +1,6 @@
 """The pages that import units and people from a spreadsheet, after a preview that can be corrected."""
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -23,12 +24,12 @@ from api.pages.base.form_handling import handle_submitted_form, store_uploaded_f
 from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, FormError
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 
-router = create_page_router("/lists")
+router = APIRouter(prefix="/lists", route_class=SnapshotRoute)
 
 
 @router.get("/{what}.xlsx")

@@ -2,6 +2,7 @@
 
 from contextlib import suppress
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
@@ -26,12 +27,12 @@ from api.pages.base.form_handling import handle_submitted_form, store_uploaded_f
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 
-router = create_page_router("/proposals/list")
+router = APIRouter(prefix="/proposals/list", route_class=SnapshotRoute)
 
 
 @router.get(".xlsx")

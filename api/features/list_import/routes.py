@@ -2,7 +2,7 @@
 
 from typing import Annotated, Literal
 
-from fastapi import Depends, Request
+from fastapi import APIRouter, Depends, Request
 from starlette.concurrency import run_in_threadpool
 
 from api.features.list_import.context import ImportContext
@@ -25,15 +25,16 @@ from api.features.list_import.schemas import ImportProgress, ListBody
 from api.features.list_import.setup_imports import prepare_unit_or_staff_import
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer
-from api.web.openapi import build_database_act_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import DATABASE_ACT_ERRORS, describe
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 
-router = create_json_router(tags=["lists"])
+router = APIRouter(tags=["lists"], route_class=JsonRoute)
 
 ListKind = Literal["units", "people", "proposals"]
 
-_SCOPE_PROBLEMS = ("not_authorised", "not_own_unit", "year_not_open")
-_READING_PROBLEMS = (*_SCOPE_PROBLEMS, "unknown", "document_missing", "store_away", "checker_busy")
+_SCOPE_ERRORS = (errors.NotAuthorised, errors.NotOwnUnit, errors.YearNotOpen)
+_READING_ERRORS = (*_SCOPE_ERRORS, errors.Unknown, errors.DocumentMissing, errors.StoreUnavailable, errors.CheckerBusy)
 _PROGRESS = ImportProgress("4f1c0a9e", True, ["2026.so-y-te.nong-thi-hue.advanced_worker"], {}, 0)
 PREVIEW_EXAMPLE = ListPreview(
     tables=[
@@ -88,7 +89,8 @@ def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> 
 @router.post(
     "/lists/{list_kind}/preview",
     name="preview_list",
-    **build_route_openapi_args("Preview a list", PREVIEW_EXAMPLE, *_READING_PROBLEMS),
+    summary="Preview a list",
+    responses=describe(PREVIEW_EXAMPLE, *_READING_ERRORS),
 )
 def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
     """Show how each column and row is read, and what an import would do. This changes nothing.
@@ -102,8 +104,14 @@ def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importe
 @router.post(
     "/lists/{list_kind}",
     name="import_list",
-    **build_database_act_openapi_args(
-        "Import a list", _PROGRESS, *_READING_PROBLEMS, "list_faulty", "list_changed", "dossier_incomplete"
+    summary="Import a list",
+    responses=describe(
+        _PROGRESS,
+        *DATABASE_ACT_ERRORS,
+        *_READING_ERRORS,
+        errors.ListFaulty,
+        errors.ListChanged,
+        errors.DossierIncomplete,
     ),
 )
 async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer, key: IdempotencyKey) -> ImportProgress:
@@ -119,7 +127,7 @@ async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer,
     return await run_in_threadpool(get_import_progress, progress.id, ctx)
 
 
-@router.get("/list-imports/{import_id}", **build_route_openapi_args("How far an import is", _PROGRESS, "unknown"))
+@router.get("/list-imports/{import_id}", summary="How far an import is", responses=describe(_PROGRESS, errors.Unknown))
 def get_import_progress(import_id: str, ctx: Importer) -> ImportProgress:
     """Get the progress of one of the caller's own imports."""
     many = ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id)

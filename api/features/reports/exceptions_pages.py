@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.reports.exceptions_service import find_procedure_departures
@@ -13,7 +14,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.forms import parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
@@ -21,7 +22,7 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.departures import ExceptionKind
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 EXPORT_COLUMNS = ("at", "kind", "about", "what", "who", "details", "reason", "undone", "in_book", "case_id")
 EXPORT_BATCH_SIZE = 1000

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Annotated
 
-from fastapi import Depends, Query
+from fastapi import APIRouter, Depends, Query
 
 from api.features.reports.exceptions_service import find_procedure_departures
 from api.routes.query_params import CallerVisibility, RequestedPage
@@ -11,14 +11,15 @@ from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import describe, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
+from suyton.domain import errors
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import HANOI
 from suyton.domain.departures import ExceptionKind
 
-router = create_json_router("/exceptions", tags=["exceptions"])
+router = APIRouter(prefix="/exceptions", tags=["exceptions"], route_class=JsonRoute)
 
 
 @dataclass(frozen=True)
@@ -60,7 +61,7 @@ _EXAMPLE = AuditException(
 _COUNTS = ExceptionCounts(_DUE_AT.year, {kind: int(kind is _EXAMPLE.kind) for kind in ExceptionKind})
 
 
-@router.get("", **build_list_route_openapi_args("A year's exceptions", _EXAMPLE, "not_authorised"))
+@router.get("", summary="A year's exceptions", responses=describe_list(_EXAMPLE, errors.NotAuthorised))
 def list_exceptions(
     filters: RequestedExceptions,
     container: AppContainer,
@@ -75,7 +76,7 @@ def list_exceptions(
     return Listed.from_page(found.load_page(kind, page.cursor, page.limit))
 
 
-@router.get("/counts", **build_route_openapi_args("Count a year's exceptions", _COUNTS, "not_authorised"))
+@router.get("/counts", summary="Count a year's exceptions", responses=describe(_COUNTS, errors.NotAuthorised))
 def count_exceptions(filters: RequestedExceptions, container: AppContainer) -> ExceptionCounts:
     """Count the exceptions of each kind. For auditors and the other central offices."""
     return ExceptionCounts(filters.year, find_procedure_departures(container.database, filters).count_by_kind())

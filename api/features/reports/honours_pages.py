@@ -2,17 +2,18 @@
 
 from collections.abc import Iterable
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.reports.honours_service import HonourList
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
 from suyton.domain.record.honoured import YearsHonoured
 
-router = create_page_router("/honours")
+router = APIRouter(prefix="/honours", route_class=SnapshotRoute)
 
 YEARS_SHOWN = 4
 PAGE_SIZE = 100

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.exemplars.queries import count_exemplars
@@ -18,13 +19,13 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.store import Figures, Honoured, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 AWARD_COLOURS = ("won", "flag", "solid", "pale")
 """Colours of the most frequent awards. If there are more awards, the rest share the last."""

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
@@ -16,7 +17,7 @@ from api.services.queries.finding_text import (
     translate_fact_used_by_rule,
 )
 from api.services.visibility import select_units_to_search
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role
 from suyton.domain.record.claim_facts import mark_each_import_once
 from suyton.domain.record.prospects import Gap, Prospect, ProspectFinder
@@ -24,7 +25,7 @@ from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Station
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 PAGE_SIZE = 100
 

@@ -1,5 +1,7 @@
 """JSON API: who is due for an award, and who was honoured when."""
 
+from fastapi import APIRouter
+
 from api.features.reports.honours_service import HonourList
 from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
 from api.routes.query_params import CallerVisibility
@@ -10,16 +12,17 @@ from api.services.visibility import get_user_province_id, select_units_to_search
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_list_route_openapi_args
 from api.web.paging import OptionalPage
-from api.web.routing import create_json_router
+from api.web.route_docs import describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 from suyton.domain.record.prospects import ProspectFinder
 
-prospects_router = create_json_router("/prospects", tags=["subjects"])
+prospects_router = APIRouter(prefix="/prospects", tags=["subjects"], route_class=JsonRoute)
 
 
 @prospects_router.get(
-    "", name="due", **build_list_route_openapi_args("Award suggestions", examples.PROSPECT, "rules_missing")
+    "", name="due", summary="Award suggestions", responses=describe_list(examples.PROSPECT, errors.RulesMissing)
 )
 def list_attainable_subject_awards(
     caller: SignedIn,
@@ -44,10 +47,10 @@ def list_attainable_subject_awards(
     return Listed.from_page(found.map_items(lambda one: ProspectShown.from_prospect(*one)))
 
 
-honours_router = create_json_router("/honours", tags=["subjects"])
+honours_router = APIRouter(prefix="/honours", tags=["subjects"], route_class=JsonRoute)
 
 
-@honours_router.get("", **build_list_route_openapi_args("Who was honoured in which year", examples.HONOURED_SUBJECT))
+@honours_router.get("", summary="Who was honoured in which year", responses=describe_list(examples.HONOURED_SUBJECT))
 def list_awards_by_year(
     caller: SignedIn,
     visibility: CallerVisibility,

@@ -2,12 +2,14 @@
 
 from datetime import UTC, datetime
 
+from fastapi import APIRouter
+
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.schemas import STATISTICS
 from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
 from api.web.container import AppContainer
-from api.web.openapi import build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import describe
+from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.store import Figures, Timeliness
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import end_of_day, to_local_date
@@ -16,10 +18,10 @@ from suyton.domain.features.reports.timeliness import KindTime, StageTime
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind
 
-router = create_json_router("/statistics", tags=["statistics"])
+router = APIRouter(prefix="/statistics", tags=["statistics"], route_class=JsonRoute)
 
 
-@router.get("", **build_route_openapi_args("Figures of what I may read", STATISTICS))
+@router.get("", summary="Figures of what I may read", responses=describe(STATISTICS))
 def get_statistics(
     visibility: CallerVisibility,
     province_id: CallerProvince,
@@ -47,7 +49,7 @@ _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
 _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
 
 
-@router.get("/timeliness", name="timeliness", **build_route_openapi_args("From deed to award", _TIMED))
+@router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_TIMED))
 def get_timeliness_report(year: YearOrDefault, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
     """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
     return container.records.measure_timeliness(year, visibility, container.rulebooks.of)
@@ -56,7 +58,7 @@ def get_timeliness_report(year: YearOrDefault, visibility: CallerVisibility, con
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)
 
 
-@router.get("/exemplars", name="exemplar_counts", **build_route_openapi_args("Exemplary models of a year", _COUNTED))
+@router.get("/exemplars", name="exemplar_counts", summary="Exemplary models of a year", responses=describe(_COUNTED))
 def get_exemplar_counts(
     year: YearOrDefault, province_id: CallerProvince, container: AppContainer, on: AsOf = None
 ) -> ExemplarCounts:

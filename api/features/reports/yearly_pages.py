@@ -3,6 +3,7 @@
 from collections import Counter
 from dataclasses import dataclass
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
@@ -10,7 +11,7 @@ from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import YearlyTableCell
 from api.pages.movements import list_movements_launched_in
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
@@ -22,7 +23,7 @@ from suyton.domain.units.organisation import Province
 from suyton.domain.yearly_table import CategoryCounts, TableLine, YearlyTable, classify_movement, get_reporting_period
 from suyton.papers.yearly_table import build_yearly_table_paper
 
-router = create_page_router("/statistics/tables")
+router = APIRouter(prefix="/statistics/tables", route_class=SnapshotRoute)
 
 DECEMBER = 12
 """December counts towards the next year's tables."""

@@ -5,7 +5,7 @@ from hmac import compare_digest
 from typing import TYPE_CHECKING, Any
 from uuid import uuid4
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -14,7 +14,7 @@ from api.pages.accounts.sign_in import complete_sign_in
 from api.pages.base.context import AnyContext, PageContext
 from api.pages.base.forms import RedisplayedForm, read_posted_form, to_safe_local_path
 from api.web.auth.identity import get_full_cookie_name
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.lazy import import_on_first_use
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 else:
     openid = import_on_first_use("api.features.single_sign_on.flow")
 
-router = create_page_router("/sign-in")
+router = APIRouter(prefix="/sign-in", route_class=SnapshotRoute)
 
 ATTEMPT_COOKIE = "suyton_attempt"
 ATTEMPT_SECONDS = 600

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated, Any, Literal, Union
 
-from fastapi import Response
+from fastapi import APIRouter, Response
 from fastapi.routing import APIRoute
 from pydantic import BaseModel, ConfigDict, Field, create_model
 
@@ -19,8 +19,8 @@ from api.schemas.fields import Id, build_example_config
 from api.services.acts.openings import derive_id_from_key
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_workflow_act_openapi_args
-from api.web.routing import create_json_router
+from api.web.route_docs import describe, get_errors
+from api.web.routing import JsonRoute
 from suyton.domain.audit import Receipt
 from suyton.domain.endpoint import EXAMPLE_ID
 from workflows.base.ids import build_update_id
@@ -95,21 +95,16 @@ if TYPE_CHECKING:
 else:
     AnyEvent = Annotated[Union[tuple(_build_cloud_event_models())], Field(discriminator="type")]  # noqa: UP007
 
-router = create_json_router("/inbox", tags=["inbox"])
-
-
-def _collect_inbox_error_codes() -> set[str]:
-    responses = [one for name in ROUTE_NAME_BY_EVENT_TYPE.values() for one in _ROUTES[name].responses.values()]
-    return {code for one in responses for code in one.get("x-codes", ())}
+router = APIRouter(prefix="/inbox", tags=["inbox"], route_class=JsonRoute)
 
 
 @router.post(
     "",
     name="tell",
-    **build_workflow_act_openapi_args(
-        "Tell what happened in another system",
+    summary="Tell what happened in another system",
+    responses=describe(
         examples.example_receipt("subject:ban-dan-toc", "unit:fact:declared", "declared"),
-        *_collect_inbox_error_codes(),
+        *(error for name in ROUTE_NAME_BY_EVENT_TYPE.values() for error in get_errors(_ROUTES[name])),
     ),
 )
 async def receive_cloud_event(told: AnyEvent, caller: SignedIn, container: AppContainer) -> Receipt:

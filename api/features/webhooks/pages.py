@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
 from api.features.webhooks.service import get_administered_subscription
@@ -10,12 +10,12 @@ from api.pages.base.act_forms import build_act_form, build_fillable_act_forms, p
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.features.webhooks.sender import list_hmac_secrets, list_webhook_public_keys
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import PROCEDURE, REQUESTS, Subscribe
 
-router = create_page_router("/subscriptions")
+router = APIRouter(prefix="/subscriptions", route_class=SnapshotRoute)
 
 
 @router.get("")

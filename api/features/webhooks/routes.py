@@ -1,6 +1,8 @@
 """Routes for webhook subscriptions, for a province's administrators."""
 
-from api.errors import ApiFault
+from fastapi import APIRouter
+
+from api.errors import TokenReadsOnly
 from api.features.webhooks.schemas import PENDING_DELIVERY, SUBSCRIPTION_DETAILS, SubscriptionShown
 from api.features.webhooks.service import get_administered_subscription
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
@@ -8,28 +10,31 @@ from api.routes.query_params import RequestedPage
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.features.webhooks.sender import list_hmac_secrets
 from suyton.adapters.features.webhooks.store import Unsent
+from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import PROCEDURE, REQUESTS, Subscribe
 
-router = create_json_router("/subscriptions", tags=["events"])
+router = APIRouter(prefix="/subscriptions", tags=["events"], route_class=JsonRoute)
 
 
-@router.get("", name="subscriptions", **build_list_route_openapi_args("The subscriptions", SUBSCRIPTION_DETAILS))
-def list_subscriptions(caller: SignedIn, container: AppContainer) -> Listed[SubscriptionShown]:
+@router.get("", name="subscriptions", summary="The subscriptions", responses=describe_list(SUBSCRIPTION_DETAILS))
+def list_subscriptions(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     found = container.database.subscriptions.list_for_provinces(province_ids)
-    return Listed(items=[SubscriptionShown.from_subscription(one, caller.at) for one in found])
+    return cut_page([SubscriptionShown.from_subscription(one, caller.at) for one in found], page)
 
 
 @router.get(
     "/{subscription_id}",
     name="subscription",
-    **build_route_openapi_args("A subscription with its keys", SUBSCRIPTION_DETAILS, "unknown"),
+    summary="A subscription with its keys",
+    responses=describe(SUBSCRIPTION_DETAILS, errors.Unknown),
 )
 def get_subscription(subscription_id: str, caller: SignedIn, container: AppContainer) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
@@ -40,31 +45,29 @@ def get_subscription(subscription_id: str, caller: SignedIn, container: AppConta
 @router.get(
     "/{subscription_id}/secrets",
     name="secrets",
-    **build_list_route_openapi_args(
-        "The secrets that a receiver may share with the service",
-        "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD",
-        "unknown",
-        "token_reads_only",
-        "key_needed",
-    ),
+    summary="The secrets that a receiver may share with the service",
+    responses=describe_list("whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD", errors.Unknown, TokenReadsOnly, errors.KeyNeeded),
 )
-def list_webhook_secrets(subscription_id: str, caller: SignedIn, container: AppContainer) -> Listed[str]:
+def list_webhook_secrets(
+    subscription_id: str, caller: SignedIn, container: AppContainer, page: OptionalPage
+) -> Listed[str]:
     """List the shared secrets, newest first, for Standard Webhooks libraries with only `v1`.
 
     A secret can sign messages to this receiver, so a read-only token is refused.
     """
     found = get_administered_subscription(container.database, caller.actor, subscription_id, caller.at)
     if caller.reads_only:
-        raise ApiFault("token_reads_only")
+        raise TokenReadsOnly()
     PROCEDURE.check_proved(caller.actor)
     receiver = container.database.subscriptions.get_delivery_state(found.id)
-    return Listed(items=list(list_hmac_secrets(receiver, container.secrets, caller.at)))
+    return cut_page(list_hmac_secrets(receiver, container.secrets, caller.at), page)
 
 
 @router.get(
     "/{subscription_id}/unsent",
     name="unsent",
-    **build_list_route_openapi_args("What has not arrived", PENDING_DELIVERY, "unknown"),
+    summary="What has not arrived",
+    responses=describe_list(PENDING_DELIVERY, errors.Unknown),
 )
 def list_undelivered_events(
     subscription_id: str, caller: SignedIn, container: AppContainer, page: RequestedPage, case: str = "", tag: str = ""

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, TypeVar
 
+from fastapi import APIRouter
 from pydantic import TypeAdapter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -42,7 +43,7 @@ from api.services.queries.history_search import matches_search_query
 from api.services.visibility import check_may_view_person, check_visible
 from api.web.auth.identity import change_password, read_session_secret
 from api.web.files import build_file_response
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.accounts.credentials import Link
 from suyton.adapters.persistence.history.queries import HistoryFilter
@@ -71,7 +72,7 @@ from suyton.domain.person import (
 )
 from suyton.domain.request import get_request_name
 
-router = create_page_router("/people")
+router = APIRouter(prefix="/people", route_class=SnapshotRoute)
 
 ENDING_SOON = timedelta(days=30)
 """An appointment that ends within this time is flagged in the list."""
@@ -272,7 +273,7 @@ async def submit_account_act(account_id: str, name: str, ctx: SignedIn) -> Respo
 
 # --- the user's own account -----------------------------------------------------------------------
 
-own_router = create_page_router()
+own_router = APIRouter(route_class=SnapshotRoute)
 
 
 @own_router.get("/account")

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -11,11 +12,11 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.schemas.people import LinkShown
 from api.services.visibility import check_visible
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role
 from suyton.domain.person import Person, PersonStage, RenewAccess
 
-router = create_page_router("/people/invitations")
+router = APIRouter(prefix="/people/invitations", route_class=SnapshotRoute)
 
 
 @dataclass(frozen=True)

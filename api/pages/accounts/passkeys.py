@@ -3,7 +3,7 @@
 from typing import Annotated
 from urllib.parse import quote
 
-from fastapi import Depends
+from fastapi import APIRouter, Depends
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -14,10 +14,10 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import Form, FormError, read_key_password_or_pin, to_safe_local_path
 from api.web.auth import passkeys
 from api.web.auth.identity import authenticate_with_password, read_session_secret
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.accounts import Account
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 
 def _get_own_account(ctx: PageContext) -> Account:

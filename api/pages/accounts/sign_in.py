@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 from urllib.parse import quote
 
-from fastapi import FastAPI, HTTPException, Request
+from fastapi import APIRouter, FastAPI, HTTPException, Request
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import FileResponse, RedirectResponse, Response
 
-from api.errors import ApiFault, SignInRefused
+from api.errors import ApiFault, PathNotFound, SignInRefused
 from api.pages.base.context import AnyContext, PageContext, PasskeyNeeded, SignInNeeded
 from api.pages.base.forms import (
     CONTROL_FIELDS,
@@ -29,13 +29,13 @@ from api.web.auth.identity import (
     start_session,
 )
 from api.web.middleware.body_limit import BYTES_PER_MB, MAX_BODY_WITHOUT_FILES_MB
-from api.web.routing import create_page_router, is_api_call_outside_api
+from api.web.routing import SnapshotRoute, is_api_call_outside_api
 from api.web.templating import STATIC, hash_static_files
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.credentials import SignInSession
 from suyton.wording import LANGUAGES
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 YEAR_SECONDS = 365 * 24 * 3600
 NOT_CARRIED_OVER = frozenset({"csrf", "review"})
@@ -65,7 +65,7 @@ def install_sign_in_redirects(app: FastAPI) -> None:
     @app.exception_handler(SignInNeeded)
     async def ask(request: Request, needed: SignInNeeded) -> Response:
         if is_api_call_outside_api(request):
-            raise ApiFault("not_found")
+            raise PathNotFound()
         if unsent := await _capture_interrupted_form(request):
             return await run_in_threadpool(
                 needed.ctx.render_page, "sign_in.html", next=needed.return_url, unsent=unsent

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
 from api.pages.base.act_forms import submit_request
@@ -11,11 +11,11 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.background.service_health import EXPIRY_WARNING_PERIOD
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, Unbind, seal_holder_id
 
-router = create_page_router("/certificates")
+router = APIRouter(prefix="/certificates", route_class=SnapshotRoute)
 
 MAX_CERTIFICATE_BYTES = 100_000
 """Large enough for the certificate chain that some authorities send."""

@@ -5,6 +5,7 @@ from dataclasses import replace
 from enum import StrEnum
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -43,7 +44,7 @@ from api.services.queries.retention import (
     list_missing_papers,
 )
 from api.web.files import build_paper_or_page_response
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import DocumentKind, DraftPaper
@@ -63,7 +64,7 @@ from suyton.domain.units.province_settings import (
 from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
 from suyton.papers.office import LegalBasis
 
-router = create_page_router("/provinces")
+router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 
 LETTERHEAD_FIELD_GROUPS = {
     "standing": (

@@ -3,7 +3,7 @@
 from functools import partial
 from urllib.parse import quote
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
 from api.pages.admin.certificates import list_signers_and_seal_holder
@@ -23,7 +23,7 @@ from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.papers.samples import render_print_alignment_page
 from api.web.files import build_paper_or_page_response
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.request import get_request_name
 from suyton.domain.units.document_settings import PrintShift, signature_picture_path
 from suyton.domain.units.province_settings import (
@@ -35,7 +35,7 @@ from suyton.domain.units.province_settings import (
     UsePicture,
 )
 
-router = create_page_router("/provinces")
+router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 
 _ACTS = (FetchRevocations, UsePicture, DropFile)
 

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 from urllib.parse import quote
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.admin.certificates import list_signers_and_seal_holder
@@ -25,7 +26,7 @@ from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds.blocs import choose_year_to_plan
 from api.services.visibility import check_is_province_staff, check_visible
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
@@ -46,7 +47,7 @@ from suyton.domain.units.province_settings import (
     build_role_scopes,
 )
 
-router = create_page_router("/provinces")
+router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 
 ACTS = (SeatCouncil, DemandKeys)
 SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import groupby
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -18,7 +18,7 @@ from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review
 from api.pages.base.reviews import require_review_confirmed
 from api.schemas.responses import AwardShown
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.rules.own import (
     SETTABLE_RULES,
     SettableRule,
@@ -48,7 +48,7 @@ from suyton.domain.units.own_rule_requests import (
     TakeBackRule,
 )
 
-router = create_page_router("/rules")
+router = APIRouter(prefix="/rules", route_class=SnapshotRoute)
 
 RECENT_CHANGES_SHOWN = 5
 

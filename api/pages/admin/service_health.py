@@ -1,15 +1,15 @@
 """The service health page, for administrators and auditors."""
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import SignedIn
 from api.services.visibility import may_see_service_health
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.version import VERSION
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 VERIFICATIONS_SHOWN = 14
 

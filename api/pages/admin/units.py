@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import date, time
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.act_forms import submit_request
@@ -16,7 +17,7 @@ from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import matches_search_query
 from api.services.visibility import may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Role
@@ -44,7 +45,7 @@ from suyton.domain.units.requests import (
     SetUnitParent,
 )
 
-assignments_router = create_page_router("/assignments")
+assignments_router = APIRouter(prefix="/assignments", route_class=SnapshotRoute)
 
 
 @assignments_router.get("")
@@ -123,7 +124,7 @@ async def revoke_signing_assignment(assignment_id: str, ctx: SignedIn, form: For
     return await submit_request(ctx, form, assignment_id, RevokeAssignment, reason, from_start)
 
 
-router = create_page_router("/units")
+router = APIRouter(prefix="/units", route_class=SnapshotRoute)
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -29,7 +30,7 @@ from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.visibility import may_read_nomination
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.errors import ActedOnSince, CaseChanged, DomainError
 from suyton.domain.event import UNDO_ACT_BY_TAG
@@ -42,7 +43,7 @@ from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.base.ids import build_update_id
 
-router = create_page_router("/many")
+router = APIRouter(prefix="/many", route_class=SnapshotRoute)
 
 MAX_BULK_CASES = 500
 """Set above the number of nominees that a unit honours in one decision."""

@@ -45,7 +45,7 @@ def export_rows_as_file(
     rows: Iterable[Sequence[Value]],
     heading_key_prefix: str = "column",
 ) -> Response:
-    """Send the rows as Excel or CSV; raise `ApiFault` (`exports_busy`) if too many exports are running."""
+    """Send the rows as Excel or CSV; raise ExportsBusy if too many exports are running."""
     write: Callable[..., None] = list_writing.write_workbook if kind == "xlsx" else list_writing.write_csv
     if kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")

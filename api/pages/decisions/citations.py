@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -12,12 +13,12 @@ from api.pages.base.forms import AnyReceipt, Form, Review, parse_count_or_none
 from api.pages.base.reviews import require_review_confirmed
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.queries.history_search import matches_search_query
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.decision.decision import Decision, build_role_scopes
 from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
 from suyton.domain.decision.requests import WordMerit
 
-router = create_page_router("/decisions")
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
 
 @router.get("/{decision_id}/citations")

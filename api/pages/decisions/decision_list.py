@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedInAsOfDay
@@ -9,14 +10,14 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import find_choice, parse_year
 from api.pages.decisions.drafting import list_provinces_user_may_draft_in
 from api.services.papers.of_decisions import add_expected_prizes
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
 
-router = create_page_router("/decisions")
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
 
 @router.get("")
@@ -46,7 +47,7 @@ def _parse_decision_filter(ctx: PageContext) -> DecisionFilter:
     return DecisionFilter(params.get("award_id", ""), stage, year, ctx.visibility)
 
 
-files_router = create_page_router()
+files_router = APIRouter(route_class=SnapshotRoute)
 
 
 @files_router.get("/decisions.{kind}")

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 from urllib.parse import quote
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -67,7 +68,7 @@ from api.services.queries.retention import find_handover_status
 from api.services.visibility import may_read_unit_data
 from api.web.files import build_page_image_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.authority import Role
@@ -84,7 +85,7 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_cancellation_title, format_correction_title
 
-router = create_page_router("/decisions")
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 NAME_FIELD_PREFIX = "name:"
 ADD_RECIPIENT_FIELD = "also"
 

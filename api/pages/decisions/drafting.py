@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Annotated
 
-from fastapi import Query
+from fastapi import APIRouter, Query
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -20,7 +20,7 @@ from api.pages.base.reviews import require_review_confirmed
 from api.services.papers.of_decisions import render_unsent_decision_pdf
 from api.services.papers.previews import PdfPreview, build_inline_preview
 from api.services.shared_rules import list_case_rules
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
@@ -38,7 +38,7 @@ from suyton.domain.units.organisation import Province
 from suyton.papers.decision import format_grant_title
 from suyton.papers.years import format_shared_award_year
 
-router = create_page_router("/decisions")
+router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
 MAX_PICTURED_PAGES = 3
 

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -19,7 +20,7 @@ from api.services.visibility import check_visible
 from api.web.auth.identity import get_client_ip
 from api.web.files import build_page_image_response, build_paper_or_page_response, stream_file
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
@@ -30,7 +31,7 @@ from suyton.domain.decision.issue import (
 from suyton.domain.documents import DraftPaper, make_safe_download_name
 from suyton.domain.errors import DomainError
 
-uploads_router = create_page_router("/papers")
+uploads_router = APIRouter(prefix="/papers", route_class=SnapshotRoute)
 
 
 @uploads_router.get("/{sha256}")
@@ -44,7 +45,7 @@ def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> 
     return stream_file(content, make_safe_download_name(name or sha256))
 
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 
 @router.get("/drafts/fields")

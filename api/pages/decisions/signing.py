@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import cache, partial
 from urllib.parse import quote
 
+from fastapi import APIRouter
 from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
@@ -23,12 +24,8 @@ from api.pages.decisions.decisions import build_decision_preview, has_shared_num
 from api.pages.decisions.signing_options import build_signing_options
 from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.briefings import load_briefings
-from api.services.visibility import (
-    check_visible,
-    get_own_signing_batch,
-    may_read_decision,
-)
-from api.web.routing import create_page_router
+from api.services.visibility import check_visible, get_own_signing_batch, may_read_decision
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.todos import Todo
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.briefing import Briefing
@@ -45,7 +42,7 @@ from suyton.domain.decision.signing import (
 )
 from suyton.domain.task import Task
 
-router = create_page_router("/signing")
+router = APIRouter(prefix="/signing", route_class=SnapshotRoute)
 
 REFRESH_SECONDS = 2
 MAX_PAPERS_LISTED = 500

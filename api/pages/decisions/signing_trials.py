@@ -1,5 +1,6 @@
 """Pages where a signer tries a certificate on a test page before signing real papers."""
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -10,11 +11,11 @@ from api.services.papers.sources import PDF
 from api.services.visibility import get_own_signing_certificate, list_own_signing_certificates
 from api.web.files import build_file_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.signing_mode import SigningMode
 
-router = create_page_router("/signing/test")
+router = APIRouter(prefix="/signing/test", route_class=SnapshotRoute)
 
 
 def can_test_signing_certificate(ctx: PageContext) -> bool:

@@ -6,7 +6,7 @@ from datetime import timedelta
 from functools import partial
 from urllib.parse import quote
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
@@ -32,7 +32,7 @@ from api.pages.history.questions import (
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
@@ -40,7 +40,7 @@ from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash
 from suyton.domain.errors import TemporalUnavailable
 from workflows.schedules import start_verification_now
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 SUGGESTED_ACTIONS = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
 

@@ -4,15 +4,16 @@ from dataclasses import dataclass
 from datetime import date
 from itertools import groupby
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import SignedIn
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.calendar import to_local_date
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 
 @dataclass(frozen=True)

@@ -1,5 +1,6 @@
 """The site-wide search."""
 
+from fastapi import APIRouter
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import SignedIn
@@ -7,10 +8,10 @@ from api.pages.base.grouping import group_by
 from api.pages.history.questions import read_question
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import extract_first_year, split_off_decision_number
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 MAX_RESULTS = 60
 

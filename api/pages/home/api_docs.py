@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 
-from fastapi import HTTPException
+from fastapi import APIRouter, HTTPException
 from markupsafe import Markup, escape
 from starlette.responses import Response
 
@@ -16,9 +16,9 @@ from api.web.api_reference import (
     get_position_in_group,
     list_api_operations,
 )
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 
-router = create_page_router("/api/v1/docs")
+router = APIRouter(prefix="/api/v1/docs", route_class=SnapshotRoute)
 
 
 @router.get("")

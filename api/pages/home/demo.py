@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from io import BytesIO
 
-from fastapi import HTTPException, UploadFile
+from fastapi import APIRouter, HTTPException, UploadFile
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -16,14 +16,14 @@ from api.pages.nominations.proposals import build_draft_url
 from api.web.auth.identity import authenticate_with_password
 from api.web.container import Container
 from api.web.demonstration import Colleagues, Demonstration
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.task import Task, identify_task
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 DRAFT_ID = "demo"
 SUMMARY = "Đưa toàn bộ thủ tục hành chính lên mạng; thời gian chờ giảm từ 15 ngày còn 4 ngày."

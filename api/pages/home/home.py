@@ -7,6 +7,7 @@ from datetime import timedelta
 from decimal import Decimal
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
@@ -28,7 +29,7 @@ from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.open_awards import can_unit_still_propose
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
@@ -54,7 +55,7 @@ from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 
 def list_user_todos(ctx: PageContext) -> tuple[Todo, ...]:

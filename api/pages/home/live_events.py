@@ -3,7 +3,7 @@
 from collections.abc import AsyncIterator, Mapping
 from typing import Annotated
 
-from fastapi import Depends, Query
+from fastapi import APIRouter, Depends, Query
 from fastapi.sse import EventSourceResponse, ServerSentEvent
 from starlette.concurrency import run_in_threadpool
 
@@ -11,10 +11,10 @@ from api.pages.base.concurrent_changes import find_last_stage_change
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import parse_count_or_none
 from api.services.visibility import check_visible, may_read_case
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 MAX_FOLLOWED_CASES = 20
 

@@ -1,14 +1,15 @@
 """A user's bookmarks and notices."""
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 MAX_BOOKMARK_NAME_LENGTH = 80
 

@@ -5,13 +5,14 @@ from pathlib import Path
 from typing import Literal
 
 import fastapi_offline
+from fastapi import APIRouter
 from starlette.responses import FileResponse, JSONResponse, RedirectResponse, Response
 
 from api.pages.base.context import AnyContext, PageContext
-from api.web.routing import API_PREFIX, create_page_router
+from api.web.routing import API_PREFIX, SnapshotRoute
 from api.web.swagger import Occasion, build_swagger_document
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 SWAGGER_FILES = Path(fastapi_offline.__file__).with_name("static")
 

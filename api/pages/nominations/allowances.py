@@ -1,13 +1,14 @@
 """The page of a year's nominations that are over an allowance."""
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.forms import parse_year
 from api.services.queries.allowances import list_cases_over_allowance
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 
-router = create_page_router("/allowances")
+router = APIRouter(prefix="/allowances", route_class=SnapshotRoute)
 
 
 @router.get("")

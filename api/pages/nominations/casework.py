@@ -1,14 +1,16 @@
 """The form by which an officer takes a dossier, gives it to a colleague or releases it."""
 
+from fastapi import APIRouter
+
 from api.pages.base.act_forms import submit_request
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.nominations.nominations import show_nomination_papers
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.nomination.casework import AssignOfficer, ReleaseOfficer
 
-router = create_page_router("/nominations/{nomination_id}")
+router = APIRouter(prefix="/nominations/{nomination_id}", route_class=SnapshotRoute)
 
 
 @router.post("/officer")

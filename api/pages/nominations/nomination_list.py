@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
+from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
@@ -15,7 +16,7 @@ from api.pages.base.nomination_filter import (
     parse_sort_order,
     parse_yearly_table_cell_code,
 )
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseListRow,
     CaseOrder,
@@ -32,7 +33,7 @@ from suyton.domain.rules.terms import CommendationKind
 PAGE_SIZE = 100
 
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 
 @router.get("/nominations")

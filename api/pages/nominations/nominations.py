@@ -5,13 +5,10 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.base.act_forms import (
-    allow_uploads_for,
-    build_fillable_act_forms,
-    submit_act_form,
-)
+from api.pages.base.act_forms import allow_uploads_for, build_fillable_act_forms, submit_act_form
 from api.pages.base.case_page import Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, handle_submitted_form
@@ -27,10 +24,8 @@ from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.queries.pending_acts import group_pending_tasks
 from api.services.shared_rounds import limit_actor_to_case
-from api.services.visibility import (
-    check_visible,
-)
-from api.web.routing import create_page_router
+from api.services.visibility import check_visible
+from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url, build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.domain.authority import Role
@@ -42,7 +37,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
 from suyton.domain.record.record import Answer, Finding, RatingLevel
 
-router = create_page_router("/nominations/{nomination_id}")
+router = APIRouter(prefix="/nominations/{nomination_id}", route_class=SnapshotRoute)
 
 
 @dataclass(frozen=True)

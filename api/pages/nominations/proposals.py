@@ -8,19 +8,14 @@ from secrets import token_hex
 from typing import Any
 from urllib.parse import urlencode
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
-from api.pages.base.forms import (
-    AnyReceipt,
-    Form,
-    RedisplayedForm,
-    read_fields_collecting_errors,
-    read_posted_form,
-)
+from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, read_fields_collecting_errors, read_posted_form
 from api.pages.base.reviews import require_review_confirmed
 from api.pages.nominations import proposal_facts
 from api.pages.nominations.proposal_input import (
@@ -52,30 +47,22 @@ from api.services.typed_proposals import choose_attempt
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.candidature import (
-    Candidature,
-    derive_achievement_year,
-    has_merit_year_just_begun,
-)
+from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, has_merit_year_just_begun
 from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import (
-    CommendationKind,
-    Measure,
-    Occupation,
-)
+from suyton.domain.rules.terms import CommendationKind, Measure, Occupation
 from suyton.papers.merits import format_movement_summary
 
-router = create_page_router()
+router = APIRouter(route_class=SnapshotRoute)
 
 DownloadLinks = Sequence[tuple[str, str]]
 """Pairs of URL and label."""

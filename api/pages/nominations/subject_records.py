@@ -6,6 +6,7 @@ from datetime import date
 from functools import partial
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import Response
@@ -25,7 +26,7 @@ from api.services.visibility import (
     may_read_unit_data,
 )
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.explanation import (
@@ -252,7 +253,7 @@ def _parse_yes_no(value: str) -> bool:
     return value == YES
 
 
-what_if_router = create_page_router("/what-if")
+what_if_router = APIRouter(prefix="/what-if", route_class=SnapshotRoute)
 
 CALENDAR_YEARS = range(1900, 9001)
 
@@ -356,7 +357,7 @@ def _build_what_if_refusal(ctx: PageContext, message: str, status: int) -> Redis
     return RedisplayedForm(message, Form(FormData(dict(ctx.query_params))), status)
 
 
-router = create_page_router("/subjects")
+router = APIRouter(prefix="/subjects", route_class=SnapshotRoute)
 
 
 @router.get("/{subject_id}")

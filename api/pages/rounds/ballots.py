@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -15,7 +16,7 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
 from api.pages.base.forms import CHOICE_FIELD_PREFIX, AnyReceipt, Form, FormError, FormErrors
 from api.services.visibility import get_visible_ballot, list_vote_receipts
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.case_queries import BallotView, CaseQueries
 from suyton.domain.ballot import ties
@@ -93,7 +94,7 @@ def build_second_ballot_form_options(
     return FormOptions(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
 
 
-router = create_page_router("/ballots")
+router = APIRouter(prefix="/ballots", route_class=SnapshotRoute)
 
 
 @router.get("/{ballot_id}")
@@ -253,7 +254,7 @@ def show_ballot_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Respons
     )
 
 
-receipts_router = create_page_router()
+receipts_router = APIRouter(route_class=SnapshotRoute)
 
 RECEIPTS_SHOWN = 100
 

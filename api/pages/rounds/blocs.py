@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.act_forms import parse_case_opening_request, submit_request
@@ -11,7 +12,7 @@ from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.queries.planned_year import find_year_to_plan
 from api.services.visibility import may_read_round, may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
 from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
@@ -19,11 +20,9 @@ from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_members_leader_first
 from suyton.domain.units.changes import build_role_scopes, build_unit_manager_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
-from suyton.domain.units.requests import (
-    RotateBloc,
-)
+from suyton.domain.units.requests import RotateBloc
 
-router = create_page_router("/blocs")
+router = APIRouter(prefix="/blocs", route_class=SnapshotRoute)
 
 
 @router.get("")

@@ -2,20 +2,21 @@
 
 from dataclasses import replace
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import Form, read_posted_form
 from api.pages.rounds import rounds, score_tables
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.criteria_review import CriterionAdvice, analyse_score_criteria
 from suyton.domain.round.procedure import RoundAct
 
-router = create_page_router("/rounds/{round_id}/criteria")
+router = APIRouter(prefix="/rounds/{round_id}/criteria", route_class=SnapshotRoute)
 
 
 @router.get("")

@@ -6,6 +6,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.act_forms import (
@@ -35,7 +36,7 @@ from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_no
 from api.services.papers.of_meetings import RoundPaper, list_round_paper_kinds
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import can_unit_still_propose
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.audit import SealedEntry
@@ -71,7 +72,7 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import build_round_minutes
 from suyton.domain.units.kinds import is_award_open_to_unit_kind
 
-router = create_page_router("/rounds")
+router = APIRouter(prefix="/rounds", route_class=SnapshotRoute)
 
 ROUND_PAGE_REQUESTS = tuple(
     one

@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import astuple, replace
 from decimal import Decimal
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
@@ -26,7 +27,7 @@ from api.pages.rounds import rounds
 from api.services.skipped_rows import describe_skipped_rows
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import (
     CriteriaList,
@@ -109,7 +110,7 @@ def insert_move_or_remove_row(rows: Sequence[TypedCriterion], action: str, index
     return rows
 
 
-router = create_page_router("/rounds/{round_id}/score-table")
+router = APIRouter(prefix="/rounds/{round_id}/score-table", route_class=SnapshotRoute)
 
 
 @router.get("")

@@ -6,6 +6,7 @@ from decimal import Decimal
 from functools import cached_property
 from itertools import groupby
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -15,7 +16,7 @@ from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criter
 from api.pages.rounds import rounds
 from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.web.middleware.body_limit import MOST_FIELDS
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
@@ -32,7 +33,7 @@ from suyton.domain.round.score_table import (
 from suyton.domain.round.scores import TOTAL_CRITERION_CODE, count_scores_awaited
 from suyton.domain.round.sheets import AdoptSheets
 
-router = create_page_router("/rounds/{round_id}")
+router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 
 PICK, POINTS, REASON = "pick:", "points:", "reason:"
 """Prefixes of a cell's form fields: whose score to adopt, or other points, and the reason."""

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 
+from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
@@ -16,7 +17,7 @@ from api.pages.rounds.scores import POINTS, REASON, ScoreCell, build_score_grid
 from api.services.queries.finding_text import format_cell_errors
 from api.web import files as web_files
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
-from api.web.routing import create_page_router
+from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets import sheet_reading
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
@@ -27,7 +28,7 @@ from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLi
 from suyton.domain.round.scores import get_score_table, may_cross_check
 from suyton.domain.round.sheets import CrossCheckSheet, SubmitSelfSheet
 
-files_router = create_page_router("/rounds/{round_id}/sheets/{unit_id}")
+files_router = APIRouter(prefix="/rounds/{round_id}/sheets/{unit_id}", route_class=SnapshotRoute)
 
 
 @files_router.get("/file")
@@ -62,7 +63,7 @@ def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: 
     return render_score_sheet(ctx, round_id, unit_id, parsed)
 
 
-router = create_page_router("/rounds/{round_id}")
+router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 
 EVIDENCE_PREFIX = "evidence:"
 

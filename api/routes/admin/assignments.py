@@ -2,29 +2,33 @@
 
 from functools import partial
 
+from fastapi import APIRouter
+
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_database_act_openapi_args, build_list_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Assignment
 from suyton.domain.decision.assignment import Assign, RevokeAssignment
 
-assignments_router = create_json_router("/assignments", tags=["assignments"])
+assignments_router = APIRouter(prefix="/assignments", tags=["assignments"], route_class=JsonRoute)
 
 _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 
 
-@assignments_router.get("", **build_list_route_openapi_args("Signing authorities", examples.ASSIGNMENT))
-def list_signing_assignments(caller: SignedIn, container: AppContainer) -> Listed[Assignment]:
+@assignments_router.get("", summary="Signing authorities", responses=describe_list(examples.ASSIGNMENT))
+def list_signing_assignments(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
     by_province = (
         container.database.accounts.list_signing_assignments(one.id) for one in container.records.list_provinces()
     )
-    return Listed(items=[assignment for found in by_province for assignment in found])
+    return cut_page([assignment for found in by_province for assignment in found], page)
 
 
 add_case_creation_route(assignments_router, Assign, service=lambda acts: acts.assignments.assign, location="")
@@ -35,10 +39,9 @@ add_act_routes(assignments_router, [RevokeAssignment])
     "/{assignment_id}",
     name="end_authority",
     deprecated=True,
-    **build_database_act_openapi_args(
-        "End a signing authority now, without a reason",
-        _assignment_receipt("chairman:assignment:revoked", "ended"),
-        "wrong_stage",
+    summary="End a signing authority now, without a reason",
+    responses=describe(
+        _assignment_receipt("chairman:assignment:revoked", "ended"), *DATABASE_ACT_ERRORS, errors.WrongStage
     ),
 )
 async def end_authority_without_reason(

@@ -2,11 +2,12 @@
 
 from functools import partial
 
-from fastapi import Request, Response
+from fastapi import APIRouter, Request, Response
 from starlette.concurrency import run_in_threadpool
 
+from api.errors import RequestInvalid, RequestTooLarge
 from api.routes.act_endpoints import add_act_routes
-from api.routes.decisions import SIGNING_PROBLEMS
+from api.routes.decisions import SIGNING_ERRORS
 from api.schemas import examples
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
 from api.schemas.request_bodies import NewCertificate, Signature
@@ -17,19 +18,16 @@ from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.openapi import (
-    build_database_act_openapi_args,
-    build_file_route_openapi_args,
-    build_list_route_openapi_args,
-    build_route_openapi_args,
-)
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_errors, describe_list
+from api.web.routing import JsonRoute
 from suyton.adapters.documents.signing.authorities import Authority
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, Unbind
 
-certificates_router = create_json_router("/certificates", tags=["certificates"])
+certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 
 _CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
 _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
@@ -45,29 +43,35 @@ def _find_certificate_problem(
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
-@certificates_router.get("", **build_list_route_openapi_args("Who signs with which certificate", examples.CERTIFICATE))
-def list_signing_certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
+@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(examples.CERTIFICATE))
+def list_signing_certificates(
+    request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
+) -> Listed[CertificateShown]:
     """List all the province's certificates, as its administrator. `problem` says why one in use cannot sign."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     all_bound = (bound for one in province_ids for bound in container.database.certificates.all_bound(one))
-    return Listed(
-        items=[
+    return cut_page(
+        [
             CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one))
             for one in all_bound
-        ]
+        ],
+        page,
     )
 
 
 @certificates_router.post(
     "",
     name="bind",
-    **build_database_act_openapi_args(
-        "Link a signing certificate to its holder",
+    summary="Link a signing certificate to its holder",
+    status_code=201,
+    responses=describe(
         _certificate_receipt("administrator:certificate:bound", "bound"),
-        "certificate_taken",
-        "certificate_unreadable",
-        *("certificate_expired", "certificate_revoked", "certificate_untrusted"),
-        status=201,
+        *DATABASE_ACT_ERRORS,
+        errors.CertificateTaken,
+        errors.CertificateUnreadable,
+        errors.CertificateExpired,
+        errors.CertificateRevoked,
+        errors.CertificateUntrusted,
     ),
 )
 async def link_signing_certificate(
@@ -97,7 +101,9 @@ add_act_routes(certificates_router, [Unbind])
 @certificates_router.get(
     "/{fingerprint}/test-page",
     name="test_page",
-    **build_file_route_openapi_args("The page on which a certificate is tried", "unknown"),
+    summary="The page on which a certificate is tried",
+    response_class=Response,
+    responses=describe_errors(errors.Unknown),
 )
 def download_signing_test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
@@ -111,10 +117,9 @@ def download_signing_test_page(fingerprint: str, caller: SignedIn, container: Ap
 @certificates_router.post(
     "/{fingerprint}/test",
     name="try_certificate",
-    **build_database_act_openapi_args(
-        "Try a certificate on the test page",
-        _certificate_receipt("signer:certificate:tried", "bound"),
-        *SIGNING_PROBLEMS,
+    summary="Try a certificate on the test page",
+    responses=describe(
+        _certificate_receipt("signer:certificate:tried", "bound"), *DATABASE_ACT_ERRORS, *SIGNING_ERRORS
     ),
 )
 async def try_signing_certificate(
@@ -161,7 +166,8 @@ _FETCHING = {
 @certificates_router.get(
     "/revocation-fetching",
     name="revocation_fetching",
-    **build_route_openapi_args("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
+    summary="Whether revocation data is fetched, and with what result",
+    responses=describe(_FETCHING, errors.Unknown),
 )
 def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
@@ -173,30 +179,32 @@ def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> Re
 @certificates_router.get(
     "/authorities",
     name="authorities",
-    **build_list_route_openapi_args("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
+    summary="Whose certificates are trusted, and until when",
+    responses=describe_list(_AUTHORITY, errors.Unknown),
 )
-def list_certificate_authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
+def list_certificate_authorities(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.
 
     An authority's signatures are rejected if its revocation list is missing or expired.
     """
     check_visible(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
-    return Listed(items=list(container.health.list_trusted_authorities()))
+    return cut_page(container.health.list_trusted_authorities(), page)
 
 
 @certificates_router.post(
     "/authorities",
     name="enter_authority",
-    **build_database_act_openapi_args(
-        "Trust an authority, or enter its list of revoked certificates",
+    summary="Trust an authority, or enter its list of revoked certificates",
+    status_code=201,
+    responses=describe(
         examples.example_receipt(f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"),
-        "authority_unreadable",
-        "revocations_older",
-        "store_away",
-        "store_full",
-        "request_invalid",
-        "request_too_large",
-        status=201,
+        *DATABASE_ACT_ERRORS,
+        errors.AuthorityUnreadable,
+        errors.RevocationsOlder,
+        errors.StoreUnavailable,
+        errors.StoreFull,
+        RequestInvalid,
+        RequestTooLarge,
     ),
     openapi_extra=build_upload_form_schema(),
 )

@@ -2,6 +2,8 @@
 
 from collections.abc import Mapping
 
+from fastapi import APIRouter
+
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
@@ -17,31 +19,34 @@ from api.services.visibility import check_is_province_staff, check_visible
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import build_list_route_openapi_args, build_route_openapi_args
-from api.web.routing import create_json_router
+from api.web.paging import OptionalPage, cut_page
+from api.web.route_docs import describe, describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.units.organisation import Bloc, Council, Province
 from suyton.domain.units.own_rule_requests import OWN_RULE_REQUESTS
 from suyton.domain.units.province_settings import REQUESTS, FoundProvince
 
-organisation_router = create_json_router(tags=["organisation"])
+organisation_router = APIRouter(tags=["organisation"], route_class=JsonRoute)
 
 
 @organisation_router.get(
-    "/provinces", name="provinces", **build_list_route_openapi_args("The provinces", examples.PROVINCE)
+    "/provinces", name="provinces", summary="The provinces", responses=describe_list(examples.PROVINCE)
 )
-def list_provinces(caller: SignedIn, container: AppContainer) -> Listed[Province]:
+def list_provinces(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Province]:
     """List all provinces, without pagination."""
-    return Listed(items=list(container.records.list_provinces()))
+    return cut_page(container.records.list_provinces(), page)
 
 
-provinces_router = create_json_router("/provinces", tags=["organisation"])
+provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_class=JsonRoute)
 
 
 @provinces_router.get(
     "/{province_id}/office",
     name="office",
-    **build_route_openapi_args("What is printed on a province's documents", examples.OFFICE, "unknown"),
+    summary="What is printed on a province's documents",
+    responses=describe(examples.OFFICE, errors.Unknown),
 )
 def get_printed_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
     """Get the office details printed on papers.
@@ -56,7 +61,8 @@ def get_printed_office_details(province_id: str, caller: SignedIn, container: Ap
 @provinces_router.get(
     "/{province_id}/numbers",
     name="numbers",
-    **build_route_openapi_args("The next number of each series", {"QĐ-UBND": 948, "TTr-UBND": 12}, "unknown"),
+    summary="The next number of each series",
+    responses=describe({"QĐ-UBND": 948, "TTr-UBND": 12}, errors.Unknown),
 )
 def get_next_paper_numbers(province_id: str, caller: SignedIn, container: AppContainer) -> Mapping[str, int]:
     """Get this year's next document number in each number series, keyed by the series' symbol."""
@@ -68,7 +74,8 @@ def get_next_paper_numbers(province_id: str, caller: SignedIn, container: AppCon
 @provinces_router.get(
     "/{province_id}/signing",
     name="signing",
-    **build_route_openapi_args("How decisions are signed", examples.SIGNING, "unknown"),
+    summary="How decisions are signed",
+    responses=describe(examples.SIGNING, errors.Unknown),
 )
 def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer) -> SigningShown:
     """Get the signing mode: digital, on paper, or both. Acts of an unused mode are refused."""
@@ -80,10 +87,16 @@ def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer
 @provinces_router.get(
     "/{province_id}/archive",
     name="archive",
-    **build_list_route_openapi_args("Dossiers to hand over to the historical archive", examples.DOSSIER, "unknown"),
+    summary="Dossiers to hand over to the historical archive",
+    responses=describe_list(examples.DOSSIER, errors.Unknown),
 )
 def list_dossiers_to_archive(
-    province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+    province_id: str,
+    year: Year,
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    container: AppContainer,
+    page: OptionalPage,
 ) -> Listed[DossierShown]:
     """List a year's permanently retained dossiers not yet handed over, in package order.
 
@@ -103,13 +116,14 @@ def list_dossiers_to_archive(
         )
         for one in found
     ]
-    return Listed(items=items)
+    return cut_page(items, page)
 
 
 @provinces_router.get(
     "/{province_id}/rules",
     name="own_rules",
-    **build_route_openapi_args("Provincial rules", examples.build_own_rules, "unknown"),
+    summary="Provincial rules",
+    responses=describe(examples.build_own_rules, errors.Unknown),
 )
 def get_provincial_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""
@@ -122,16 +136,17 @@ add_case_creation_route(
 add_act_routes(provinces_router, (*REQUESTS, *OWN_RULE_REQUESTS))
 
 
-@organisation_router.get("/blocs", name="blocs", **build_list_route_openapi_args("The blocs", examples.BLOC))
-def list_blocs(caller: SignedIn, container: AppContainer) -> Listed[Bloc]:
+@organisation_router.get("/blocs", name="blocs", summary="The blocs", responses=describe_list(examples.BLOC))
+def list_blocs(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Bloc]:
     """List all blocs, without pagination."""
-    return Listed(items=list(container.records.list_blocs()))
+    return cut_page(container.records.list_blocs(), page)
 
 
 @organisation_router.get(
     "/blocs/{bloc_id}",
     name="bloc",
-    **build_route_openapi_args("A bloc with its years", examples.BLOC_DETAILS, "unknown"),
+    summary="A bloc with its years",
+    responses=describe(examples.BLOC_DETAILS, errors.Unknown),
 )
 def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
     """Get a bloc with each year's leaders and members."""
@@ -141,7 +156,8 @@ def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocSho
 @organisation_router.get(
     "/councils/{council_id}",
     name="council",
-    **build_route_openapi_args("A council with its seats", examples.COUNCIL, "unknown"),
+    summary="A council with its seats",
+    responses=describe(examples.COUNCIL, errors.Unknown),
 )
 def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> Council:
     """Get a council with the current holders of its seats."""
@@ -149,7 +165,10 @@ def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> C
 
 
 @organisation_router.get(
-    "/awards", name="awards", **build_route_openapi_args("The awards of a year", examples.build_awards, "rules_missing")
+    "/awards",
+    name="awards",
+    summary="The awards of a year",
+    responses=describe(examples.build_awards, errors.RulesMissing),
 )
 def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
     """List the awards of `year` (default: the first still open) with their rules, and the rule pack and why."""

@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
-from api.errors import ApiFault
+from api.errors import TooManyRequests
 from api.services.periodic_task import log_and_survive_failure
 from suyton.adapters.persistence.history.order import AuditLogOrder
 from suyton.adapters.persistence.queries.change_queries import ChangeQueries
@@ -139,11 +139,11 @@ class AuditLogWatcher:
     async def wait_for_growth(self, position: int, until: float, account_id: str) -> bool:
         """Return whether the audit log grows past `position` before loop time `until`.
 
-        Waiting holds neither a thread nor a database connection. Raises ApiFault (too_many_requests) if the account has
+        Waiting holds neither a thread nor a database connection. Raises TooManyRequests if the account has
         too many concurrent waits.
         """
         if self._followers[account_id] >= MAX_STREAMS_PER_USER:
-            raise ApiFault("too_many_requests", seconds=f"{MAX_STREAM_SECONDS:.0f}")
+            raise TooManyRequests(seconds=f"{MAX_STREAM_SECONDS:.0f}")
         self._followers[account_id] += 1
         self._wanted.set()
         try:

@@ -12,7 +12,7 @@ from fastapi import Depends, Header, Request, Response
 from fastapi.security import APIKeyCookie, HTTPAuthorizationCredentials, HTTPBearer
 from starlette.concurrency import run_in_threadpool
 
-from api.errors import ApiFault, SignInRefused
+from api.errors import CsrfMissing, IdempotencyKeyMissing, NotSignedIn, SignInRefused, TokenNarrow, TokenReadsOnly
 from api.services.visibility import compute_visibility
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READ_METHODS, Container, get_app_container
@@ -81,7 +81,7 @@ def authenticate_caller(
     """Authenticate the caller by bearer token or, without one, by session cookie.
 
     Raises:
-        ApiFault: not_signed_in, token_reads_only, token_narrow, or csrf_missing for a write by
+        ApiFault: NotSignedIn, TokenReadsOnly, TokenNarrow, or CsrfMissing for a write by
             session without the CSRF token.
     """
     container, now = get_app_container(request), datetime.now(UTC)
@@ -90,7 +90,7 @@ def authenticate_caller(
             _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
         )
         if found is None:
-            raise ApiFault("not_signed_in")
+            raise NotSignedIn()
         actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READ_METHODS
@@ -106,14 +106,14 @@ def authenticate_read_only_post(
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
-    """Authenticate a read-only POST, which needs no CSRF token; raise ApiFault (not_signed_in, token_narrow)."""
+    """Authenticate a read-only POST, which needs no CSRF token; raise NotSignedIn or TokenNarrow."""
     now = datetime.now(UTC)
     if bearer is not None:
         found = _identify_by_token(request, bearer.credentials, now, is_read_only_post=True)
     else:
         found = identify_user_by_session(request, now)
     if found is None:
-        raise ApiFault("not_signed_in")
+        raise NotSignedIn()
     return Caller(found.account, found.actor, now)
 
 
@@ -158,9 +158,9 @@ def _identify_by_token(
     if _is_last_use_outdated(token.used_at, now):
         database.credentials.record_last_use(secret, now, is_token=True)
     if token.reads_only and not is_read_only_post and request.method not in READ_METHODS:
-        raise ApiFault("token_reads_only")
+        raise TokenReadsOnly()
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
-        raise ApiFault("token_narrow", only=token.only)
+        raise TokenNarrow(only=token.only)
     return found
 
 
@@ -170,7 +170,7 @@ def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | Non
         # The browser also sends the cookie with cross-site requests.
         csrf_token = request.headers.get("x-csrf-token", "")
         if not compare_digest(csrf_token.encode(), found.session.csrf.encode()):
-            raise ApiFault("csrf_missing")
+            raise CsrfMissing()
     return found
 
 
@@ -198,7 +198,7 @@ async def change_password(
 
     Raises:
         SignInRefused: the current password is wrong.
-        ApiFault: too_many_attempts.
+        TooManyAttempts: the rate limit is reached.
         PasswordShort, PasswordKnown: the new password is too weak.
     """
     await authenticate_with_password(request, account.login, current_password, at)
@@ -253,7 +253,7 @@ async def require_idempotency_key(
     ] = None,
 ) -> str:
     if key is None or not 0 < len(key) <= KEY_LENGTH or not key.isprintable():
-        raise ApiFault("idempotency_key_missing")
+        raise IdempotencyKeyMissing()
     return key
 
 

@@ -5,7 +5,7 @@ import logging
 from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
-from api.errors import ApiFault
+from api.errors import PasskeyRefused
 from api.web.container import Container
 from suyton.adapters.lazy import webauthn
 from suyton.adapters.persistence.accounts.accounts import Account
@@ -74,7 +74,7 @@ def start_passkey_authentication(container: Container, session_secret: str, acco
 def register_passkey(
     container: Container, session_secret: str, account: Account, name: str, credential: str, now: datetime
 ) -> None:
-    """Verify and store a new passkey; raise ApiFault (key_refused) if the credential is invalid."""
+    """Verify and store a new passkey; raise PasskeyRefused if the credential is invalid."""
     host, origin = _get_relying_party(container)
     try:
         verified = webauthn.verify_registration_response(
@@ -96,7 +96,7 @@ def register_passkey(
 def verify_passkey(container: Container, session_secret: str, account: Account, credential: str, now: datetime) -> None:
     """Verify a passkey assertion and mark the session as confirmed.
 
-    Raises ApiFault key_refused, also for a cloned key if the device has a signature counter.
+    Raises PasskeyRefused, also for a cloned key if the device has a signature counter.
     Devices that sync their keys have none.
     """
     host, origin = _get_relying_party(container)
@@ -139,6 +139,6 @@ def _consume_passkey_challenge(container: Container, session_secret: str) -> byt
     return webauthn.base64url_to_bytes(challenge)
 
 
-def _log_and_build_passkey_error(account: Account, error: Exception) -> ApiFault:
+def _log_and_build_passkey_error(account: Account, error: Exception) -> PasskeyRefused:
     log.warning("sign_in.key", extra={"account": account.id, "fault": type(error).__name__})
-    return ApiFault("key_refused")
+    return PasskeyRefused()

@@ -29,8 +29,21 @@ from suyton.domain.task import Task
 PAPER_COUNT_FACT = "paper_count"
 """Key in every audit entry that rests on a count from paper: the time of the vote."""
 
-ENTRY_REFUSALS = """paper_not_attached day_ahead day_too_early no_candidates no_second_ballot paper_foreign votes_missing
-    votes_listed_twice more_papers_than_voters too_few_papers votes_do_not_add_up not_a_mark too_many_marks"""
+ENTRY_REFUSALS = (
+    errors.PaperNotAttached,
+    errors.DayAhead,
+    errors.DayTooEarly,
+    errors.NoCandidates,
+    errors.NoSecondBallot,
+    errors.PaperForeign,
+    errors.VotesMissing,
+    errors.VotesListedTwice,
+    errors.MorePapersThanVoters,
+    errors.TooFewPapers,
+    errors.VotesDoNotAddUp,
+    errors.NotAMark,
+    errors.TooManyMarks,
+)
 
 
 @dataclass(frozen=True)

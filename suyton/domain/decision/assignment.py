@@ -103,8 +103,19 @@ class Assign(BaseRequest):
         "valid_from": "2024-01-01T00:00:00+07:00",
         "valid_to": "2025-01-01T00:00:00+07:00",
     }
-    refusals = """reason_missing day_ahead deadline_in_past document_missing dossier_incomplete not_a_scan scan_in_parts
-        assignment_before_paper own_assignment not_vice_chairman assignment_revoked"""
+    refusals = (
+        errors.ReasonMissing,
+        errors.DayAhead,
+        errors.DeadlineInPast,
+        errors.DocumentMissing,
+        errors.DossierIncomplete,
+        errors.NotAScan,
+        errors.ScanInParts,
+        errors.AssignmentBeforePaper,
+        errors.OwnAssignment,
+        errors.NotViceChairman,
+        errors.AssignmentRevoked,
+    )
 
 
 class RevokeAssignment(BaseRequest):
@@ -120,7 +131,7 @@ class RevokeAssignment(BaseRequest):
     procedure = PROCEDURE
     endpoint = Endpoint("/revocation", "End a signing authority now", name="revoke", schema="AssignmentRevocation")
     example = {"reason": "Phân công lại nhiệm vụ."}
-    refusals = "wrong_stage assignment_not_entered"
+    refusals = (errors.WrongStage, errors.AssignmentNotEntered)
 
 
 def assignment_chain_id(assignment_id: str) -> str:

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
 
+from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.request import BaseRequest, Reason
 
@@ -108,7 +108,7 @@ class Unbind(BaseRequest):
     id_parameter = "fingerprint"
     endpoint = Endpoint("/end", "Stop using a signing certificate", schema="Explained")
     example = {"reason": "Mất thiết bị ký."}
-    refusals = "wrong_stage"
+    refusals = (errors.WrongStage,)
 
 
 def certificate_chain_id(fingerprint: str) -> str:
@@ -126,12 +126,12 @@ RECOVERABLE_TRUST_FAILURES = frozenset(
 """Validation failures that go away once the right authority or revocation list is added."""
 
 
-def check_certificate_bindable(binding: BoundCertificate, error: DomainError | None) -> None:
+def check_certificate_bindable(binding: BoundCertificate, error: errors.DomainError | None) -> None:
     """Raise the validation error, unless the certificate may still become usable."""
     if error is None or error.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
         return
     is_early = binding.bound_at < binding.certificate.valid_from
-    if not (isinstance(error, CertificateExpired) and is_early):
+    if not (isinstance(error, errors.CertificateExpired) and is_early):
         raise error
 
 
@@ -168,7 +168,7 @@ def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertif
     permission = PROCEDURE.permit(CertificateAct.TRY, stage, act.actor, build_role_scopes(bound), act.at)
     is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
     if not (is_clerk if bound.is_seal else act.actor.account_id == bound.holder):
-        raise NotAuthorised(act=CertificateAct.TRY.value, roles="")
+        raise errors.NotAuthorised(act=CertificateAct.TRY.value, roles="")
     return _build_certificate_step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
 
 

@@ -11,21 +11,13 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from functools import partial
 
+from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.departures import USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import Endpoint, example_file
-from suyton.domain.errors import (
-    AllowanceInvalid,
-    ExemplarUnhonoured,
-    LastDayOutside,
-    LastDayUnclear,
-    NotInMovement,
-    PeriodReversed,
-    Unknown,
-)
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import Files, Reason, Request, Text, find_requests
@@ -146,7 +138,7 @@ class Movement:
 
     def check_unit_joined(self, unit_id: str) -> None:
         if unit_id not in self.registrations:
-            raise NotInMovement(unit=unit_id)
+            raise errors.NotInMovement(unit=unit_id)
 
     def find_unit_award_id(self, unit_id: str) -> str:
         return next((one.award_id for one in self.honours if one.unit_id == unit_id), "")
@@ -186,12 +178,12 @@ class LaunchMovement(OnMovement):
     example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01",
                "ends_on": "2030-12-31", "plan": "Mọi thủ tục hành chính được làm trực tuyến.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
-    refusals = "period_reversed"
+    refusals = (errors.PeriodReversed,)
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
         if last < first:
-            raise PeriodReversed(first=first, last=last)
+            raise errors.PeriodReversed(first=first, last=last)
         return Change(case, {"title": self.name, "begins_on": first, "ends_on": last})
 
     def build_new_movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
@@ -217,7 +209,7 @@ class ReportMovement(OnMovement):
     achieved: Text
     endpoint = Endpoint("/results", "Report a unit's result in a movement")
     example = {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}
-    refusals = "not_in_movement"
+    refusals = (errors.NotInMovement,)
 
     def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -240,7 +232,7 @@ class JoinMovement(OnMovement):
     endpoint = Endpoint("/registrations", "Join a movement")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
-    refusals = "award_unknown allowance_below_use"
+    refusals = (errors.AwardUnknown, errors.AllowanceBelowUse)
 
     def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -269,12 +261,12 @@ class SetLastDay(OnMovement):
     """Calendar days before `conference_on`, instead of `dossiers_due_on`."""
     endpoint = Endpoint("/last-day", "Set a movement's last day for dossiers")
     example = {"conference_on": "2031-01-20", "days_before": 10}
-    refusals = "last_day_unclear last_day_outside"
+    refusals = (errors.LastDayUnclear, errors.LastDayOutside)
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         due = self._compute_last_day(case, rulebook)
         if due and not case.begins_on <= due <= (self.conference_on or due):
-            raise LastDayOutside(first=case.begins_on.isoformat())
+            raise errors.LastDayOutside(first=case.begins_on.isoformat())
         days = {"dossiers_due_on": due, "conference_on": self.conference_on}
         after = replace(case, dossiers_due_on=due, conference_on=self.conference_on)
         return Change(after, {name: day.isoformat() for name, day in days.items() if day})
@@ -285,9 +277,9 @@ class SetLastDay(OnMovement):
         usual = rulebook.limit("movement_dossier_limit_days")
         days = usual.value if usual and self.days_before is None else self.days_before
         if days is None or self.dossiers_due_on or not self.conference_on:
-            raise LastDayUnclear()
+            raise errors.LastDayUnclear()
         if days > (self.conference_on - case.begins_on).days:
-            raise LastDayOutside(first=case.begins_on.isoformat())
+            raise errors.LastDayOutside(first=case.begins_on.isoformat())
         return self.conference_on - timedelta(days=days)
 
 
@@ -305,7 +297,7 @@ class ReviewMovement(OnMovement):
     example = {"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu.",
                "exemplary": ["ban-dan-toc"], "honours": [{"unit_id": "ban-dan-toc",
                "award_id": "provincial_certificate_of_merit"}]}  # fmt: skip
-    refusals = "not_in_movement award_unknown exemplar_unhonoured"
+    refusals = (errors.NotInMovement, errors.AwardUnknown, errors.ExemplarUnhonoured)
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         named = {one.unit_id: one for one in self.honours}
@@ -313,7 +305,7 @@ class ReviewMovement(OnMovement):
             case.check_unit_joined(one.unit_id)
             rulebook.only(list_movement_awards(rulebook)).award(one.award_id)
         if not named.keys() >= {*self.exemplary}:
-            raise ExemplarUnhonoured()
+            raise errors.ExemplarUnhonoured()
         honours = tuple(named.values())
         after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
         facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
@@ -333,16 +325,16 @@ class SetMovementAllowance(AllowanceTerms, OnMovement):
     endpoint = Endpoint("/allowances", "Set an allowance of a movement")
     example = {"name": "Mỗi xã", "award_id": "provincial_certificate_of_merit", "per": "unit",
                "unit_kind": "commune", "number": 2, "if_exceeded": "refuse"}  # fmt: skip
-    refusals = "allowance_invalid allowance_below_use award_unknown"
+    refusals = (errors.AllowanceInvalid, errors.AllowanceBelowUse, errors.AwardUnknown)
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         if self.per not in {AllowanceScope.UNIT, AllowanceScope.MOVEMENT}:
-            raise AllowanceInvalid(term="per")
+            raise errors.AllowanceInvalid(term="per")
         award = rulebook.award(self.award_id)
         if self.of_award:
             rulebook.award(self.of_award)
         if self.except_ground not in {"", *(one.id for one in award.grounds)}:
-            raise AllowanceInvalid(term="except_ground")
+            raise errors.AllowanceInvalid(term="except_ground")
         terms = self.get_terms() | {"commendation": CommendationKind.MOVEMENT}
         new = Allowance(id=slugify_name(self.name), award_id=award.id, source=case.name, **terms)
         check_allowance(new)
@@ -359,13 +351,13 @@ class RemoveMovementAllowance(OnMovement):
     reason: Reason
     endpoint = Endpoint("/allowances/end", "Remove an allowance of a movement")
     example = {"name": "Mỗi xã", "reason": "Kế hoạch đã được sửa đổi."}
-    refusals = "allowance_below_use"
+    refusals = (errors.AllowanceBelowUse,)
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         allowance_id = slugify_name(self.name)
         remaining = tuple(one for one in case.allowances if one.id != allowance_id)
         if remaining == case.allowances:
-            raise Unknown(noun="allowance", id=self.name)
+            raise errors.Unknown(noun="allowance", id=self.name)
         return Change(replace(case, allowances=remaining), {"allowance": allowance_id})
 
 

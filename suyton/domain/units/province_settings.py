@@ -21,9 +21,7 @@ from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Scopes, drop_empty_values
 from suyton.domain.request import File, LookedUp, Reason, Request, find_requests
-from suyton.domain.rules.own import (
-    OwnRules,
-)
+from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
 from suyton.domain.units.organisation import POSTS, Council, Province, Seat
@@ -136,7 +134,7 @@ class SeatCouncil(OnCentre):
     endpoint = Endpoint("/council", "Assign the posts of the council")
     example = {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich",
                "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
-    refusals = "not_a_council_member"
+    refusals = (errors.NotACouncilMember,)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         members = {seat.account_id for seat in case.council.seats}
@@ -167,7 +165,7 @@ class EnterOffice(OwnOffice, OnCentre):
     example = {"standing_name": "Ban Thi đua - Khen thưởng", "standing_parent": ["SỞ NỘI VỤ"],
                "bases": [{"text": "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
                "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}  # fmt: skip
-    refusals = "symbol_faulty period_reversed bases_missing template_failed"
+    refusals = (errors.SymbolFaulty, errors.PeriodReversed, errors.BasesMissing, errors.TemplateFailed)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -195,7 +193,7 @@ class UseTemplate(OnCentre):
             "draft_template", "to-trinh.docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
         ),
     }
-    refusals = "template_failed file_too_hard dossier_incomplete"
+    refusals = (errors.TemplateFailed, errors.FileTooHard, errors.DossierIncomplete)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.template is None:
@@ -230,7 +228,7 @@ class ContinueNumbers(OnCentre):
     reason: Reason
     endpoint = Endpoint("/numbers", "Set the next number of a series")
     example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
-    refusals = "number_taken"
+    refusals = (errors.NumberTaken,)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         return Change(case, {"next_number": format_decision_number(self.number or 1, self.symbol)})
@@ -271,7 +269,7 @@ class DemandKeys(OnCentre):
     keyed_roles: tuple[str, ...] = ()
     endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
     example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
-    refusals = "office_unknown key_first"
+    refusals = (errors.OfficeUnknown, errors.KeyFirst)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
@@ -352,7 +350,13 @@ class UsePicture(OnCentre):
     picture: File
     endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
     example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
-    refusals = "dossier_incomplete file_kind_refused picture_damaged picture_too_large unknown"
+    refusals = (
+        errors.DossierIncomplete,
+        errors.FileKindRefused,
+        errors.PictureDamaged,
+        errors.PictureTooLarge,
+        errors.Unknown,
+    )
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.picture is None:
@@ -372,7 +376,7 @@ class DropFile(OnCentre):
     reason: Reason
     endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
-    refusals = "unknown"
+    refusals = (errors.Unknown,)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -395,7 +399,7 @@ class ShiftPrint(OnCentre):
     endpoint = Endpoint("/print", "Move texts on printed certificates")
     example = {"shift_right": "1.5", "shift_down": "-2",
                "award_id": "provincial_certificate_of_merit"}  # fmt: skip
-    refusals = "award_unknown print_too_far"
+    refusals = (errors.AwardUnknown, errors.PrintTooFar)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
@@ -421,7 +425,7 @@ class HandOver(OnCentre):
     """The audit chains of all dossiers that were due for handover."""
     endpoint = Endpoint("/handovers", "Record what the historical archive received")
     example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
-    refusals = "nothing_to_hand_over day_ahead"
+    refusals = (errors.NothingToHandOver, errors.DayAhead)
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         codes = {one.partition(":")[2]: one for one in self.awaiting}

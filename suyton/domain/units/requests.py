@@ -3,18 +3,19 @@
 from datetime import date
 from typing import Annotated
 
+from suyton.domain import errors
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.request import BaseRequest, Id, Line, Text, Year, find_requests
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs, changes
 
-_NAME_REFUSALS = "sign_unprintable name_has_line_break"
-_CHANGE_REFUSALS = f"change_incomplete change_too_early {_NAME_REFUSALS}"
+_NAME_REFUSALS = (errors.SignUnprintable, errors.NameHasLineBreak)
+_CHANGE_REFUSALS = (errors.ChangeIncomplete, errors.ChangeTooEarly, *_NAME_REFUSALS)
 
 
 class OnUnit(BaseRequest):
     procedure = changes.PROCEDURE
-    refusals = "wrong_stage"
+    refusals = (errors.WrongStage,)
 
 
 class FoundUnit(OnUnit):
@@ -26,7 +27,7 @@ class FoundUnit(OnUnit):
     kind: UnitKind | None = None
     endpoint = Endpoint("", "Enter a new unit", schema="NewUnit")
     example = {"name": "Sở Dân tộc và Tôn giáo", "short_name": "Sở DT&TG", "decision_number": "12/NQ-HĐND"}
-    refusals = f"change_incomplete name_taken short_name_taken {_NAME_REFUSALS}"
+    refusals = (errors.ChangeIncomplete, errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS)
 
 
 class ClassifyUnit(OnUnit):
@@ -48,7 +49,7 @@ class SetUnitParent(OnUnit):
     """One of `GET /units`; empty for no parent."""
     endpoint = Endpoint("/parent", "Place a unit under another", name="set_parent", schema="UnitParent")
     example = {"parent_id": "so-y-te"}
-    refusals = "parent_cycle own_unit_gains unit_merged unit_dissolved"
+    refusals = (errors.ParentCycle, errors.OwnUnitGains, errors.UnitMerged, errors.UnitDissolved)
 
 
 class RenameUnit(OnUnit):
@@ -70,7 +71,7 @@ class RespellUnit(OnUnit):
     short_name: Line = ""
     endpoint = Endpoint("/spelling", "Correct a typing mistake in a unit's name", name="respell", schema="Spelling")
     example = {"name": "Sở Y tế", "short_name": "SYT"}
-    refusals = f"name_taken short_name_taken {_NAME_REFUSALS}"
+    refusals = (errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS)
 
 
 class DissolveUnit(OnUnit):
@@ -80,7 +81,7 @@ class DissolveUnit(OnUnit):
     decision_number: Text
     endpoint = Endpoint("/dissolution", "Enter the dissolution of a unit", name="dissolve", schema="Dissolution")
     example = {"ended_on": "2025-07-01", "decision_number": "9/QĐ-UBND"}
-    refusals = f"case_changed {_CHANGE_REFUSALS}"
+    refusals = (errors.CaseChanged, *_CHANGE_REFUSALS)
 
 
 class MergeUnit(OnUnit):
@@ -91,7 +92,13 @@ class MergeUnit(OnUnit):
     decision_number: Text
     endpoint = Endpoint("/merger", "Enter the merger of a unit", name="merge", schema="Merger")
     example = {"successor_id": "so-y-te", "ended_on": "2025-07-01", "decision_number": "1683/NQ-UBTVQH15"}
-    refusals = f"{DissolveUnit.refusals} merger_cycle own_unit_gains unit_merged unit_dissolved"
+    refusals = (
+        *DissolveUnit.refusals,
+        errors.MergerCycle,
+        errors.OwnUnitGains,
+        errors.UnitMerged,
+        errors.UnitDissolved,
+    )
 
 
 class FoundBloc(BaseRequest):
@@ -101,7 +108,7 @@ class FoundBloc(BaseRequest):
     procedure = blocs.PROCEDURE
     endpoint = Endpoint("", "Enter a new bloc", schema="NewBloc")
     example = {"name": "Khối thi đua các xã, phường"}
-    refusals = f"wrong_stage name_taken {_NAME_REFUSALS}"
+    refusals = (errors.WrongStage, errors.NameTaken, *_NAME_REFUSALS)
 
 
 class RotateBloc(BaseRequest):
@@ -117,7 +124,15 @@ class RotateBloc(BaseRequest):
     procedure = blocs.PROCEDURE
     endpoint = Endpoint("/years/{year}/leaders", "Name who leads a bloc in a year", name="rotate", schema="Leaders")
     example = {"leader_unit_id": "so-khoa-hoc", "deputy_unit_id": "so-lao-dong"}
-    refusals = "wrong_stage leaders_alike own_unit_gains not_a_member member_elsewhere unit_merged unit_dissolved"
+    refusals = (
+        errors.WrongStage,
+        errors.LeadersAlike,
+        errors.OwnUnitGains,
+        errors.NotAMember,
+        errors.MemberElsewhere,
+        errors.UnitMerged,
+        errors.UnitDissolved,
+    )
 
 
 REQUESTS = find_requests(globals(), OnUnit, exclude=FoundUnit)

@@ -3,19 +3,33 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from suyton.domain.decision.decision import (
-    Decision,
-    DecisionKind,
-    Recipient,
-    build_role_scopes,
-)
+from suyton.domain import errors
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient, build_role_scopes
 from suyton.domain.decision.procedure import PROCEDURE
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Request
 
-FINAL_CHECK_REFUSALS = """award_already_held award_repeated prize_already_paid allowance_used_up allowance_reason_needed
-    movement_not_entered"""
+FINAL_CHECK_REFUSALS = (
+    errors.AwardAlreadyHeld,
+    errors.AwardRepeated,
+    errors.PrizeAlreadyPaid,
+    errors.AllowanceUsedUp,
+    errors.AllowanceReasonNeeded,
+    errors.MovementNotEntered,
+)
+SIGNED_FILE_REFUSALS = (
+    errors.NotSigned,
+    errors.DocumentAltered,
+    errors.DocumentMalformed,
+    errors.SignatureCovers,
+    errors.SignatureLocks,
+    errors.WeakDigest,
+    errors.WrongCertificate,
+    errors.CertificateExpired,
+    errors.CertificateRevoked,
+    errors.CertificateUntrusted,
+)
 
 
 class OnDecision(Request[Decision]):

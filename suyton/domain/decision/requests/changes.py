@@ -5,11 +5,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import (
-    Decision,
-    check_role_may_sign,
-    check_signer_or_chairman,
-)
+from suyton.domain.decision.decision import Decision, check_role_may_sign, check_signer_or_chairman
 from suyton.domain.decision.requests.base import OnDecision
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
 from suyton.domain.merit import check_merit_length, normalize_merit
@@ -24,7 +20,7 @@ class UnpublishDecision(OnDecision):
     reason: Reason
     endpoint = Endpoint("/unpublishing", "Take a decision off the public list")
     example = {"reason": "Công bố nhầm."}
-    refusals = "not_published"
+    refusals = (errors.NotPublished,)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.published_at is None:
@@ -38,7 +34,7 @@ class PublishDecision(OnDecision):
     remark: Remark = ""
     endpoint = Endpoint("/publishing", "Put a decision on the public list")
     example = {"remark": "Theo ý kiến Chánh Văn phòng."}
-    refusals = "cannot_publish"
+    refusals = (errors.CannotPublish,)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.can_be_published:
@@ -57,7 +53,7 @@ class WordMerit(OnDecision):
     """The nominations to change; empty for all."""
     endpoint = Endpoint("/merits", "Change the citation")
     example = {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [EXAMPLE_ID]}
-    refusals = "merit_too_long not_a_recipient not_a_grant"
+    refusals = (errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant)
 
     @property
     def citation(self) -> str:
@@ -94,7 +90,7 @@ class Reassign(OnDecision):
     signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
     endpoint = Endpoint("/reassignment", "Send a draft to another signer")
     example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
-    refusals = "same_signer drafter_cannot_sign chairman_alone no_live_assignment"
+    refusals = (errors.SameSigner, errors.DrafterCannotSign, errors.ChairmanAlone, errors.NoLiveAssignment)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:
@@ -117,7 +113,7 @@ class StrikeRecipient(OnDecision):
     reason: Reason
     endpoint = Endpoint("/strikes", "Leave a name out of a draft")
     example = {"nomination_id": EXAMPLE_ID, "reason": "Chờ xác minh thêm"}
-    refusals = "not_the_signer not_a_recipient last_recipient"
+    refusals = (errors.NotTheSigner, errors.NotARecipient, errors.LastRecipient)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -146,7 +142,7 @@ class SendBack(OnDecision):
     notice = (Role.STANDING_OFFICER, "decision_sent_back")
     endpoint = Endpoint("/sending-back", "Send a draft back")
     example = {"reason": "Sai tên đơn vị."}
-    refusals = "not_the_signer"
+    refusals = (errors.NotTheSigner,)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)

@@ -49,10 +49,25 @@ class OnPaper(OnDecision):
     """The assignment under which they signed for the Chairman on that date."""
     photos: Files = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
-    refusals = """day_ahead day_before_draft no_live_assignment chairman_alone number_taken
-        number_invalid document_missing not_a_scan scan_in_parts scan_is_draft scan_taken
-        scan_of_other_decision scan_of_other_print file_too_hard checker_busy prize_uncertain
-        drafter_cannot_sign"""
+    refusals = (
+        errors.DayAhead,
+        errors.DayBeforeDraft,
+        errors.NoLiveAssignment,
+        errors.ChairmanAlone,
+        errors.NumberTaken,
+        errors.NumberInvalid,
+        errors.DocumentMissing,
+        errors.NotAScan,
+        errors.ScanInParts,
+        errors.ScanIsDraft,
+        errors.ScanTaken,
+        errors.ScanOfOtherDecision,
+        errors.ScanOfOtherPrint,
+        errors.FileTooHard,
+        errors.CheckerBusy,
+        errors.PrizeUncertain,
+        errors.DrafterCannotSign,
+    )
 
     def check_before_accepting(self, case: Decision, at: datetime) -> None:
         if self.number < 1:
@@ -112,8 +127,15 @@ class IssueOnPaper(OnPaper):
     example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
-    refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
-        authority_ended_before_print drafter_cannot_issue"""
+    refusals = (
+        errors.SignsDigitally,
+        errors.DossierIncomplete,
+        errors.AlreadyCancelled,
+        errors.DraftChanged,
+        errors.PrintUnknown,
+        errors.AuthorityEndedBeforePrint,
+        errors.DrafterCannotIssue,
+    )
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:
@@ -141,7 +163,7 @@ class CorrectEntry(OnPaper):
     endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "reason": "Gõ nhầm số."}  # fmt: skip
-    refusals = "not_on_paper day_after_change day_after_answer"
+    refusals = (errors.NotOnPaper, errors.DayAfterChange, errors.LetterDatedAfterItsAnswer)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
@@ -175,8 +197,13 @@ class RequestAnnulment(OnDecision):
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
     example = {"reason": "Ghi nhầm vào dự thảo khác."}
-    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
-        annulment_pending"""
+    refusals = (
+        errors.NotOnPaper,
+        errors.ChangedSinceEntry,
+        errors.NominationNotReady,
+        errors.NominationBuiltOnEntry,
+        errors.AnnulmentPending,
+    )
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
@@ -196,8 +223,14 @@ class AnnulEntry(OnDecision):
     reason: Remark = ""
     endpoint = Endpoint("/paper-original/annulment", "Annul a paper entry")
     example = {"reason": "Tôi chưa ký dự thảo này."}
-    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
-        entry_of_other_signer reason_missing"""
+    refusals = (
+        errors.NotOnPaper,
+        errors.ChangedSinceEntry,
+        errors.NominationNotReady,
+        errors.NominationBuiltOnEntry,
+        errors.EntryOfOtherSigner,
+        errors.ReasonMissing,
+    )
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_is_signer_or_has_role(case, act, Role.CHAIRMAN)
@@ -219,7 +252,7 @@ class DeclineAnnulment(OnDecision):
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested")
     example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
-    refusals = "entry_of_other_signer no_annulment_pending"
+    refusals = (errors.EntryOfOtherSigner, errors.NoAnnulmentPending)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_is_signer_or_has_role(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)

@@ -19,6 +19,7 @@ from suyton.domain.decision.issue import with_base_wage, with_recipients, with_s
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests.base import (
     FINAL_CHECK_REFUSALS,
+    SIGNED_FILE_REFUSALS,
     DrawnPaper,
     OnDecision,
     build_prize_audit_facts,
@@ -81,9 +82,16 @@ class Prepare(OnDecision):
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
-    refusals = f"""not_the_signer no_live_assignment prize_uncertain already_cancelled
-        document_not_prepared template_failed signs_on_paper
-        {FINAL_CHECK_REFUSALS}"""
+    refusals = (
+        errors.NotTheSigner,
+        errors.NoLiveAssignment,
+        errors.PrizeUncertain,
+        errors.AlreadyCancelled,
+        errors.DocumentNotPrepared,
+        errors.TemplateFailed,
+        errors.SignsOnPaper,
+        *FINAL_CHECK_REFUSALS,
+    )
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -116,6 +124,18 @@ class Sign(OnDecision):
     """Whether the handler has loaded ``assignment`` from the database."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now. After signing, a new wage no longer changes the prizes."""
+    refusals = (
+        errors.NotTheSigner,
+        errors.DrafterCannotSign,
+        errors.SignsOnPaper,
+        errors.NoLiveAssignment,
+        errors.ChairmanAlone,
+        errors.PrizeUncertain,
+        errors.AlreadyCancelled,
+        errors.DocumentNotPrepared,
+        errors.TemplateFailed,
+        *FINAL_CHECK_REFUSALS,
+    )
 
     def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.require_permission(case, act.at)
@@ -148,11 +168,7 @@ class HandInSigned(Sign):
 
     endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
     example = {"document": example_file("signed_paper", "quyet-dinh-da-ky.pdf")}
-    refusals = f"""not_signed document_altered document_malformed signature_covers signature_locks weak_digest
-        wrong_certificate certificate_expired certificate_revoked certificate_untrusted
-        signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
-        already_cancelled document_not_prepared template_failed
-        {FINAL_CHECK_REFUSALS}"""
+    refusals = SIGNED_FILE_REFUSALS
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Allow any member of the office to hand in the signed file."""
@@ -171,9 +187,16 @@ class Number(OnDecision):
     remark: Remark = ""
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
-    refusals = f"""document_not_prepared number_missing number_taken wage_changed grant_changed
-        earlier_signature_invalid other_title_not_issued
-        {FINAL_CHECK_REFUSALS}"""
+    refusals = (
+        errors.DocumentNotPrepared,
+        errors.NumberMissing,
+        errors.NumberTaken,
+        errors.WageChanged,
+        errors.GrantChanged,
+        errors.EarlierSignatureInvalid,
+        errors.OtherTitleNotIssued,
+        *FINAL_CHECK_REFUSALS,
+    )
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = to_local_date(act.at)
@@ -189,7 +212,7 @@ class Renumber(OnDecision):
     reason: Reason
     endpoint = Endpoint("/number-correction", "Correct a number before the seal")
     example = {"number": 3128, "reason": "Gõ nhầm số."}
-    refusals = "number_taken"
+    refusals = (errors.NumberTaken,)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         after = replace(case, number=format_decision_number(self.number, case.symbol), numbered_paper=None)
@@ -220,6 +243,7 @@ class Issue(OnDecision):
     """The sealed file."""
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
+    refusals = (errors.DocumentNotPrepared, errors.AlreadyCancelled, errors.GrantChanged, *FINAL_CHECK_REFUSALS)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:

@@ -12,10 +12,10 @@ from enum import StrEnum
 from typing import Annotated
 from urllib.parse import urlsplit
 
+from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.errors import AddressUnfit
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
 from suyton.domain.request import LookedUp, Reason, Request, find_requests
 from suyton.domain.rules.rulebook import Rulebook
@@ -153,7 +153,7 @@ class Subscribe(OnSubscription):
     endpoint = Endpoint("", "Subscribe another system to events")
     example = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton",
                "types": ["decision:nomination:awarded"]}  # fmt: skip
-    refusals = "address_unfit event_type_unknown"
+    refusals = (errors.AddressUnfit, errors.EventTypeUnknown)
 
     def apply_change(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         check_webhook_url(self.address)
@@ -211,7 +211,7 @@ def check_webhook_url(url: str) -> None:
     except ValueError:
         is_valid = False
     if not is_valid or "@" in parts.netloc or not url.isascii() or not url.isprintable():
-        raise AddressUnfit(given=url)
+        raise errors.AddressUnfit(given=url)
 
 
 def list_resend_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:

@@ -19,22 +19,10 @@ from suyton.domain.nomination.incidents import (
     Objection,
     Outcome,
 )
-from suyton.domain.nomination.limits import (
-    consultation_deadline,
-    pause_clock,
-    recompute_clock,
-    resume_clock,
-)
+from suyton.domain.nomination.limits import consultation_deadline, pause_clock, recompute_clock, resume_clock
 from suyton.domain.nomination.list_acts import record_consultation_answer
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    build_role_scopes,
-)
-from suyton.domain.nomination.procedure import (
-    STAGES_AFTER_VOTE,
-    NominationAct,
-    NominationStage,
-)
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes
+from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct, NominationStage
 from suyton.domain.nomination.requests.base import AGENCY, STANDING_BODY, UNIT, OnNomination
 from suyton.domain.procedure import Act, Change, Scopes, Step
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
@@ -55,7 +43,7 @@ class Consult(OnNomination):
     notice = (AGENCY, "agency_asked")
     endpoint = Endpoint("/consultations", "Consult an agency")
     example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
-    refusals = "already_consulted nobody_answers"
+    refusals = (errors.AlreadyConsulted, errors.NobodyAnswers)
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.answer_by is not None and end_of_day(self.answer_by) <= at:
@@ -109,7 +97,7 @@ class AnswerConsultation(OnNomination):
     notice = (STANDING_BODY, "agency_answered")
     endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
-    refusals = "paper_not_attached scan_of_another_answer scan_of_another_body"
+    refusals = (errors.PaperNotAttached, errors.ScanOfAnotherAnswer, errors.ScanOfAnotherBody)
 
     @property
     def outcome(self) -> str:
@@ -161,7 +149,7 @@ class CloseConsultation(OnNomination):
         "/consultations/{consultation_id}/closing", "Continue without an agency's answer", stage="in_appraisal"
     )
     example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
-    refusals = "opinion_required"
+    refusals = (errors.OpinionRequired,)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         for awaited in opinions.list_awaited_opinions(case):
@@ -179,7 +167,7 @@ class InviteObjections(OnNomination):
 
     notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
-    refusals = "opinion_required"
+    refusals = (errors.OpinionRequired,)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if awaited := opinions.list_awaited_opinions(case):
@@ -256,7 +244,7 @@ class CloseHold(OnNomination):
     notice = (UNIT, "nomination_hold_closed")
     endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
     example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
-    refusals = "case_held"
+    refusals = (errors.CaseHeld,)
 
     @property
     def outcome(self) -> str:
@@ -320,7 +308,7 @@ class SetDayOfReceipt(OnNomination):
     notice = (UNIT, "day_of_receipt_set")
     endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
     example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}
-    refusals = "day_ahead day_too_early other_rules_do_not_fit own_rules_not_kept"
+    refusals = (errors.DayAhead, errors.DayTooEarly, errors.OtherRulesDoNotFit, errors.OwnRulesNotKept)
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         receipt.check_day_of_receipt(case, self.received_on, act.at)
@@ -354,7 +342,7 @@ class AnnulPaperVote(OnNomination):
     notice = (UNIT, "paper_vote_annulled")
     endpoint = Endpoint("/paper-vote-annulment", "Cancel a result that was entered from paper")
     example = {"reason": "Nhập nhầm số phiếu của dòng bên cạnh."}
-    refusals = "not_voted_on_paper"
+    refusals = (errors.NotVotedOnPaper,)
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         self.require_permission(case, act.at)

@@ -58,8 +58,18 @@ class RecordUnitDecision(OnNomination):
     endpoint = Endpoint("/unit-decision", "Record the unit's own decision")
     example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": example_file("award_decision", "qd.pdf"),
                "remark": ""}  # fmt: skip
-    refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
-        achievement_rewarded initiative_used award_held_once allowance_used_up allowance_reason_needed"""
+    refusals = (
+        errors.ReasonMissing,
+        errors.DayAhead,
+        errors.DayBeforeAwardYear,
+        errors.DayBeforeAchievement,
+        errors.CaseHeld,
+        errors.AchievementRewarded,
+        errors.InitiativeUsed,
+        errors.AwardHeldOnce,
+        errors.AllowanceUsedUp,
+        errors.AllowanceReasonNeeded,
+    )
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         _check_date_not_in_future(self.decided_on, at)
@@ -86,8 +96,13 @@ class RecordHigherDecision(OnNomination):
     endpoint = Endpoint("/higher-decision", "Record what a higher level has decided")
     example = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": "2024-03-15",
                "paper": example_file("higher_decision", "quyet-dinh.pdf"), "remark": ""}  # fmt: skip
-    refusals = """reason_missing day_ahead day_before_forwarding day_before_award_year
-        day_before_achievement"""
+    refusals = (
+        errors.ReasonMissing,
+        errors.DayAhead,
+        errors.DayBeforeForwarding,
+        errors.DayBeforeAwardYear,
+        errors.DayBeforeAchievement,
+    )
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.forwarded_on and self.decided_on < self.forwarded_on:
@@ -240,7 +255,7 @@ class RecordRecovery(OnNomination):
     endpoint = Endpoint("/recovery", "Record what was recovered")
     example = {"artefact_returned": True, "money_returned_vnd": 11_700_000,
                "reason": "Biên bản thu hồi số 3."}  # fmt: skip
-    refusals = "recovery_too_much"
+    refusals = (errors.RecoveryTooMuch,)
 
     @property
     def possible_audit_tags(self) -> frozenset[str]:

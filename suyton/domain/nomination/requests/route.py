@@ -15,11 +15,7 @@ from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.candidature import allows_new_attempt, find_contradicting_year
 from suyton.domain.nomination.incidents import AllowanceReason
 from suyton.domain.nomination.list_acts import record_dossier_arrival
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    check_dossier_complete,
-    is_refused_for_papers,
-)
+from suyton.domain.nomination.nomination import Nomination, check_dossier_complete, is_refused_for_papers
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
@@ -38,6 +34,56 @@ class Propose(OnNomination):
     dossier: Files = ()
     allowance_reason: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
     """Why it is proposed although an allowance is used up."""
+    refusals = (
+        errors.AlreadyProposed,
+        errors.DossierIncomplete,
+        errors.DocumentMissing,
+        errors.AwardUnknown,
+        errors.RouteUnknown,
+        errors.UnitsAlone,
+        errors.AwardForOthers,
+        errors.AwardRetired,
+        errors.AwardForForeigners,
+        errors.AwardNotPosthumous,
+        errors.SubjectNotAllowed,
+        errors.SubjectNameless,
+        errors.ParticularUnfit,
+        errors.StateOrderUnknown,
+        errors.AchievementNameless,
+        errors.AchievementUnknown,
+        errors.NoAchievementYet,
+        errors.GroundUnknown,
+        errors.GroundForOthers,
+        errors.RoundNeeded,
+        errors.YearAhead,
+        errors.AchievementAhead,
+        errors.NameNotOnRecord,
+        errors.RecordOfAnotherKind,
+        errors.PossibleNamesake,
+        errors.HomeUnitMustPropose,
+        errors.ParentInSameRound,
+        errors.ParentProposesOwnNominee,
+        errors.BirthInvalid,
+        errors.MeritTooLong,
+        errors.YearMissing,
+        errors.YearContradictsDates,
+        errors.EarlierYearNeedsDate,
+        errors.MovementNotEntered,
+        errors.MovementKindNeeded,
+        errors.PeriodOutsideMovement,
+        errors.PeriodReversed,
+        errors.NotAMember,
+        errors.UnitMerged,
+        errors.UnitDissolved,
+        errors.RulesMissing,
+        errors.SubjectElsewhere,
+        errors.NoRoundNeeded,
+        errors.BlocTakesNone,
+        errors.AwardRepeated,
+        errors.AllowanceUsedUp,
+        errors.AllowanceReasonNeeded,
+        errors.UnitNeeded,
+    )
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         check_dossier_complete(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
@@ -90,10 +136,25 @@ class PassAppraisal(OnNomination):
     judgement: Annotated[Judgement | None, LookedUp] = None
     endpoint = Endpoint("/appraisal", "Pass a dossier at appraisal", stage="awaiting_council")
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
-    refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used award_held_once
-        not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
-        objection_open allowance_used_up allowance_reason_needed award_repeated movement_not_entered
-        year_contradicts_dates"""
+    refusals = (
+        errors.CaseHeld,
+        errors.ConsultationOpen,
+        errors.LateUnwaived,
+        errors.AchievementRewarded,
+        errors.InitiativeUsed,
+        errors.AwardHeldOnce,
+        errors.NotEligible,
+        errors.EligibilityUnproven,
+        errors.PassUnexplained,
+        errors.PublicationNeeded,
+        errors.PublicationRuns,
+        errors.ObjectionOpen,
+        errors.AllowanceUsedUp,
+        errors.AllowanceReasonNeeded,
+        errors.AwardRepeated,
+        errors.MovementNotEntered,
+        errors.YearContradictsDates,
+    )
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         # A round's case cannot be proposed for another year.
@@ -123,7 +184,14 @@ class ConcludeOpinions(OnNomination):
     notice = (UNIT, "opinions_concluded")
     endpoint = Endpoint("/opinions-conclusion", "Conclude the opinions after the council", stage="awaiting_decision")
     example = {"remark": "Ban Thường vụ Tỉnh ủy đã nhất trí."}
-    refusals = "case_held opinion_required consultation_open publication_needed publication_runs objection_open"
+    refusals = (
+        errors.CaseHeld,
+        errors.OpinionRequired,
+        errors.ConsultationOpen,
+        errors.PublicationNeeded,
+        errors.PublicationRuns,
+        errors.ObjectionOpen,
+    )
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
@@ -144,7 +212,7 @@ class Resubmit(OnNomination):
     """The citation for the decision and the certificate. Empty: unchanged."""
     endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
     example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
-    refusals = "nothing_changed allowance_used_up merit_too_long"
+    refusals = (errors.NothingChanged, errors.AllowanceUsedUp, errors.MeritTooLong)
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""

@@ -7,10 +7,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.ballot import paper_count
-from suyton.domain.ballot.ballot import (
-    build_meeting_audit_facts,
-    build_meeting_place_and_tellers,
-)
+from suyton.domain.ballot.ballot import build_meeting_audit_facts, build_meeting_place_and_tellers
 from suyton.domain.calendar import HANOI, check_deadline_in_future
 from suyton.domain.decision import decision
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
@@ -26,11 +23,7 @@ from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
 from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, postpone_sitting
 from suyton.domain.sitting.sitting import compute_attendance_quorum
-from suyton.domain.sitting.state import (
-    Guest,
-    Sitting,
-    require_permission,
-)
+from suyton.domain.sitting.state import Guest, Sitting, require_permission
 from suyton.domain.units.organisation import Seat
 
 
@@ -72,7 +65,13 @@ class AddItems(OnSitting):
     """The rules of these nominations' awards. None in older workflow histories, where the editions had to be equal."""
     endpoint = Endpoint("/items", "Add items to an agenda")
     example = {"nomination_ids": [EXAMPLE_ID]}
-    refusals = "list_voted_on no_candidates nomination_not_ready not_for_this_body mixed_rules"
+    refusals = (
+        errors.ListVotedOn,
+        errors.NoCandidates,
+        errors.NominationNotReady,
+        errors.NotForThisBody,
+        errors.MixedRules,
+    )
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not sitting_items.can_add_items(case):
@@ -129,8 +128,15 @@ class RecordPresence(OnSitting):
                "postpone_to": "2024-01-18T08:00:00+07:00",
                "place": "Hội trường Sở Giáo dục và Đào tạo",
                "tellers": ["Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"]}  # fmt: skip
-    refusals = """paper_count_pending sitting_not_yet not_a_seat member_came no_candidates new_time_missing
-        deadline_in_past"""
+    refusals = (
+        errors.PaperCountPending,
+        errors.SittingNotYet,
+        errors.NotASeat,
+        errors.MemberCame,
+        errors.NoCandidates,
+        errors.NewTimeMissing,
+        errors.DeadlineInPast,
+    )
 
     @property
     def possible_audit_tags(self) -> frozenset[str]:
@@ -190,7 +196,7 @@ class CorrectPresence(OnSitting):
     """See ``Sitting.asks_absent_only``."""
     endpoint = Endpoint("/presence-correction", "Correct who is present")
     example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
-    refusals = "not_a_seat member_came already_voted ballot_closed quorum_lost"
+    refusals = (errors.NotASeat, errors.MemberCame, errors.AlreadyVoted, errors.BallotClosed, errors.QuorumLost)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         check_voting_open(case, act.at)

@@ -7,11 +7,7 @@ from typing import Annotated, Self
 
 from suyton.domain import errors
 from suyton.domain.ballot import paper_count, ties
-from suyton.domain.ballot.ballot import (
-    REVEALS_VOTE,
-    Choice,
-    validate_ballot_paper,
-)
+from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice, validate_ballot_paper
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.calendar import check_deadline_in_future
 from suyton.domain.documents import DocumentReference
@@ -26,12 +22,7 @@ from suyton.domain.sitting.ballot import build_council_ballot_rule, list_opinion
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, get_voting_seat
 from suyton.domain.sitting.sitting import require_chair_seat
-from suyton.domain.sitting.state import (
-    ItemVote,
-    Opinion,
-    Sitting,
-    TieBreak,
-)
+from suyton.domain.sitting.state import ItemVote, Opinion, Sitting, TieBreak
 from suyton.domain.units.organisation import Seat
 
 
@@ -40,7 +31,7 @@ class OpenItem(OnSitting):
 
     nomination_id: str
     endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
-    refusals = "not_by_item item_open item_unknown item_counted ballot_closed"
+    refusals = (errors.NotByItem, errors.ItemOpen, errors.ItemUnknown, errors.ItemCounted, errors.BallotClosed)
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -68,7 +59,7 @@ class CloseItem(OnSitting):
 
     ballot_id: str
     endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
-    refusals = "item_unknown"
+    refusals = (errors.ItemUnknown,)
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -92,8 +83,16 @@ class GiveOpinion(OnSitting):
     """The answer on each item that ``choices`` leaves out."""
     endpoint = Endpoint("/opinions", "Give a written opinion")
     example = {"choices": {EXAMPLE_ID: "yes"}, "remark": ""}
-    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
-        not_a_mark too_many_marks"""
+    refusals = (
+        errors.NotASeat,
+        errors.NotAbsent,
+        errors.AlreadyVoted,
+        errors.BallotClosed,
+        errors.PaperIncomplete,
+        errors.PaperForeign,
+        errors.NotAMark,
+        errors.TooManyMarks,
+    )
 
     def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -122,8 +121,18 @@ class RecordOpinion(OnSitting):
     endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
     example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
                "paper": example_file("written_opinion", "phieu-y-kien.pdf")}  # fmt: skip
-    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
-        not_a_mark too_many_marks scan_missing scan_of_another_member"""
+    refusals = (
+        errors.NotASeat,
+        errors.NotAbsent,
+        errors.AlreadyVoted,
+        errors.BallotClosed,
+        errors.PaperIncomplete,
+        errors.PaperForeign,
+        errors.NotAMark,
+        errors.TooManyMarks,
+        errors.ScanMissing,
+        errors.ScanOfAnotherMember,
+    )
 
     def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -180,7 +189,7 @@ class RemoveOpinion(OnSitting):
     reason: Reason
     endpoint = Endpoint("/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper")
     example = {"reason": "Ghi nhầm thành viên."}
-    refusals = "not_a_seat no_opinion_entered ballot_closed"
+    refusals = (errors.NotASeat, errors.NoOpinionEntered, errors.BallotClosed)
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -206,7 +215,7 @@ class BreakTie(OnSitting):
     endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
-    refusals = "paper_count_pending tie_break_wrong second_ballot_due not_in_the_chair"
+    refusals = (errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue, errors.NotInTheChair)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -234,7 +243,7 @@ class HoldSecondBallot(OnSitting):
     """Whether a void second ballot is held again."""
     endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
-    refusals = "paper_count_pending not_in_the_chair no_second_ballot deadline_in_past"
+    refusals = (errors.PaperCountPending, errors.NotInTheChair, errors.NoSecondBallot, errors.DeadlineInPast)
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -293,7 +302,7 @@ class EnterPaperCount(OnSitting):
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
                "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
-    refusals = f"not_a_seat member_came quorum_lost {paper_count.ENTRY_REFUSALS}"
+    refusals = (errors.NotASeat, errors.MemberCame, errors.QuorumLost, *paper_count.ENTRY_REFUSALS)
     prefers_own_role = True
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -336,7 +345,7 @@ class ConfirmPaperCount(OnSitting):
     """See ``EnterPaperCount.earliest``. The agenda may have changed since the entry."""
     earliest_cause: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
-    refusals = f"own_paper_count not_a_seat quorum_lost {paper_count.ENTRY_REFUSALS}"
+    refusals = (errors.OwnPaperCount, errors.NotASeat, errors.QuorumLost, *paper_count.ENTRY_REFUSALS)
     prefers_own_role = True
 
     @classmethod
