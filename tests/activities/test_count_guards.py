@@ -11,7 +11,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice
 from suyton.domain.errors import TooManyVotes, WrongStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, officer
+from tests.adapters.persistence.samples import NOW, build_officer
 
 BALLOT = samples.unit_ballot()
 PAPER = {one.nomination_id: Choice.NO for one in BALLOT.slate}
@@ -21,7 +21,7 @@ WANTED = BallotCount(BALLOT, (), (), "count", NOW)
 def fill_box(database: Database, *voters: str) -> BallotActivities:
     database.box.open(BALLOT, "open", NOW)
     for voter in voters:
-        database.box.cast(BALLOT.id, officer(voter), PAPER, f"{voter}:k", NOW)
+        database.box.cast(BALLOT.id, build_officer(voter), PAPER, f"{voter}:k", NOW)
     database.box.close(BALLOT.id, "close", NOW)
     return BallotActivities(database.box)
 

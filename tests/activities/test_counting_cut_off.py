@@ -12,7 +12,7 @@ from suyton.domain.ballot.ballot import BallotStage, Choice, Choices
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, WrongStage
 from suyton.ports import OpenedBox
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, officer
+from tests.adapters.persistence.samples import NOW, build_officer
 
 BALLOT = samples.unit_ballot()
 FIRST, SECOND = (candidate.nomination_id for candidate in BALLOT.slate)
@@ -28,7 +28,7 @@ class Killed(BaseException):
 def closed(database: Database) -> Iterator[Database]:
     database.box.open(BALLOT, "open", NOW)
     for voter in ("u0", "u1", "u2"):
-        database.box.cast(BALLOT.id, officer(voter), PAPER, f"{voter}:k", NOW)
+        database.box.cast(BALLOT.id, build_officer(voter), PAPER, f"{voter}:k", NOW)
     database.box.close(BALLOT.id, "close", NOW)
     yield database
     assert list(database.records.find_broken_audit_links()) == []

@@ -18,9 +18,9 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, done
+from tests.adapters.persistence.samples import NOW, apply_request
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.service import NO_SERVER, settings_for
+from tests.fixtures.service import NO_SERVER, build_test_settings
 from tests.support.papers.plain_papers import plain_paperwork
 
 
@@ -42,7 +42,7 @@ class Stubborn(HeldFiles):
 
 def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomination:
     """A case that is over, with these files."""
-    proposing = Act("k1", samples.officer(unit_id), NOW, attachments=files)
+    proposing = Act("k1", samples.build_officer(unit_id), NOW, attachments=files)
     step = nomination.apply_nomination_act(samples.new_nomination(unit_id), NominationAct.PROPOSE, proposing)
     step = replace(step, state=replace(step.state, stage=NominationStage.REFUSED))
     database.cases.record_nomination(step)
@@ -51,7 +51,7 @@ def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomi
 
 def destroy(database: Database, case: Nomination) -> None:
     request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
-    database.cases.record_nomination(done(case, request, "destroy"))
+    database.cases.record_nomination(apply_request(case, request, "destroy"))
 
 
 def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
@@ -90,7 +90,7 @@ async def test_every_night_what_came_back_goes_and_what_stays_is_named(database,
     found = database.verifications.verify("first night", store)
     assert (found.broken, found.undestroyed) == (0, (f"{case.chain}: {first.sha256}",))
     assert [store.has(one.sha256) for one in (first, last)] == [True, False]
-    health = ServiceHealth(settings_for(tmp_path), database, await connect(NO_SERVER, lazy=True))
+    health = ServiceHealth(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     named = {one.code: one.named for one in await health.list_failed_checks()}
     assert named["files_undestroyed"] == found.undestroyed
     store.stays = ""

@@ -13,7 +13,7 @@ from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from workflows.messages import AnyCase
 
 
@@ -43,7 +43,7 @@ def caught(database: Database) -> tuple[Caught, CaseOpener]:
     """Return the service that opens cases in this database, and the fake that catches them."""
     temporal = Caught()
     files = FileAccess(HeldFiles(), database)
-    packs = rule_packs()
+    packs = load_rule_packs()
     return temporal, CaseOpener(
         cast(ActSender, temporal),
         database,

@@ -62,10 +62,10 @@ def build_cases_that_call_for(step):
     kind = REQUEST_CLASSES.get((noun, step.act))
     match noun:
         case "nomination":
-            case = replace(cases.nomination(), decision_id="other")
+            case = replace(cases.build_nomination(), decision_id="other")
             return [prepare_case(kind, case) if kind else case]
         case "round":
-            return [replace(cases.bloc_round(), paper_counts=PENDING, table=table) for table in (None, "table")]
+            return [replace(cases.build_round(), paper_counts=PENDING, table=table) for table in (None, "table")]
         case "sitting":
             opinion = SimpleNamespace(account_id=ENTERED.voting[0].account_id, paper=ITEM)
             votes = (ItemVote("n", "b1", cases.NOW),)
@@ -87,7 +87,7 @@ def test_every_act_that_a_person_can_be_asked_for_has_a_link(noun):
             assert name == step.act or step.act not in {one.act for one in REQUESTS} or noun != "nomination"
 
 
-@pytest.mark.parametrize("case", [replace(cases.bloc_round(), paper_counts=PENDING), replace(ENTERED, ballot_id="b1")])
+@pytest.mark.parametrize("case", [replace(cases.build_round(), paper_counts=PENDING), replace(ENTERED, ballot_id="b1")])
 def test_the_link_to_confirm_a_count_from_paper_names_that_count(case):
     (act,) = build_links(case)[1].list_acts([NextStep(case.chain, "confirm_paper_count", Role.STANDING_OFFICER)])
     assert act.href.endswith(f"/{case.id}/paper-counts/{PENDING[0].ballot_id}/confirmation")

@@ -11,11 +11,11 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
-from tests.api.callers import API, FLAG, ApiClient, Json, fresh_key, sign_in_client
+from tests.api.callers import API, FLAG, ApiClient, Json, make_unique_key, sign_in_client
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.openapi import list_problem_codes
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 KEY = "Idempotency-Key"
 LACKS = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}
@@ -94,11 +94,11 @@ class Operation:
 
     async def answer(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
         """What it says to ``body`` and to whatever is required besides, but for one thing."""
-        sent = {name: self.ids.get(name, fresh_key()) for name in self.required_parameters - {without}}
+        sent = {name: self.ids.get(name, make_unique_key()) for name in self.required_parameters - {without}}
         headers = {KEY: sent.pop(KEY)} if KEY in sent else {}
         content: Json = {"json": body} if self.body else {}
         if "multipart/form-data" in self.told.get("requestBody", {}).get("content", {}) and not body:
-            content = {"files": {"file": ("a.pdf", pdf())}}
+            content = {"files": {"file": ("a.pdf", build_plain_pdf())}}
         return await caller.client.request(
             self.method, self.example_url(), params=sent, headers=caller.headers | headers, **content
         )

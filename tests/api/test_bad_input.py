@@ -8,10 +8,10 @@ from sqlalchemy.exc import OperationalError
 
 from suyton.adapters.temporal.connection import connect
 from suyton.domain.errors import Unrecordable
-from tests.api.callers import API, code, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import API, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
 
 OUTAGE = OperationalError("SELECT 1", {}, ConnectionError())
 
@@ -28,15 +28,15 @@ def fail_with(error):
 
 
 async def test_a_null_character_in_a_url_is_refused_on_every_database(database, tmp_path):
-    settle(database)
-    app = application(settings_for(tmp_path), database, await connect(NO_SERVER, lazy=True))
+    set_up_province(database)
+    app = application(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as client:
         office = await sign_in_client(client, "so-noi-vu")
-        assert code(await office.ask("/decisions/a%00b")) == (404, "not_found")
-        assert code(await office.act("/decisions/a%00b/sending-back", {"reason": "Sai"})) == (404, "not_found")
+        assert read_problem(await office.ask("/decisions/a%00b")) == (404, "not_found")
+        assert read_problem(await office.act("/decisions/a%00b/sending-back", {"reason": "Sai"})) == (404, "not_found")
         for path, name in (("/nominations", "unit_id"), ("/events", "case")):
             answer = await office.ask(path, **{name: "a\0b"})
-            assert (code(answer), list(answer.json()["facts"])) == ((422, "request_invalid"), [f"query.{name}"])
+            assert (read_problem(answer), list(answer.json()["facts"])) == ((422, "request_invalid"), [f"query.{name}"])
             assert "X-Request-ID" in answer.headers
         await client.post(f"{API}/session", json={"login": "so-noi-vu", "password": PASSWORD})
         for path, status in (("/nominations/a%00b", 404), ("/nominations?unit_id=%00", 422)):
@@ -48,7 +48,7 @@ async def test_a_refusal_names_only_the_first_few_invalid_items(office):
     answer = await office.act(
         "/decisions", {"title": "T", "award_id": "a", "signer_id": "s", "nomination_ids": [1] * 5_000}
     )
-    assert code(answer) == (422, "request_invalid")
+    assert read_problem(answer) == (422, "request_invalid")
     assert list(answer.json()["facts"]) == [f"body.nomination_ids.{number}" for number in range(20)]
     assert "There may be more" in answer.json()["detail"]
 
@@ -59,12 +59,15 @@ async def test_a_refusal_names_only_the_first_few_invalid_items(office):
 )
 async def test_the_items_of_an_endless_list_are_not_even_validated(office, body, field):
     answer = await office.act("/decisions", body)
-    assert (code(answer), answer.json()["facts"]) == ((422, "request_invalid"), {field: "has more than 10000 items"})
+    assert (read_problem(answer), answer.json()["facts"]) == (
+        (422, "request_invalid"),
+        {field: "has more than 10000 items"},
+    )
 
 
 async def test_a_refusal_does_not_repeat_an_endless_name(office):
     answer = await office.act("/nominations/n/withdrawal", {"reason": "Sai", "x" * 100_000: 1})
-    assert (code(answer), len(answer.content) < 2_000) == ((422, "request_invalid"), True)
+    assert (read_problem(answer), len(answer.content) < 2_000) == ((422, "request_invalid"), True)
 
 
 @pytest.mark.parametrize("lookup", ["redact_refusal", "find_missing_steps", "replace_ids_with_names"])
@@ -76,7 +79,7 @@ async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(office
     ):
         monkeypatch.setattr(f"api.error_handlers.{lookup}", fail_with(failure))
         async with asyncio.timeout(20):  # a handler that waits for the body a second time never ends
-            assert code(await office.act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
+            assert read_problem(await office.act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
 
 
 async def test_an_error_page_that_cannot_reach_the_database_says_so(without_temporal, monkeypatch):
@@ -89,13 +92,13 @@ async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(of
     monkeypatch.setattr("api.routes.people.list_recent_acts", fail_with(Panic()))
     monkeypatch.setattr(office.client._transport, "raise_app_exceptions", False)
     answer = await office.ask("/recent-acts")
-    assert code(answer) == (500, "internal_error")
+    assert read_problem(answer) == (500, "internal_error")
     assert answer.headers["X-Request-ID"]
 
 
 async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(office):
     answer = await office.act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
-    assert (code(answer), "too long" in answer.json()["detail"]) == ((400, "idempotency_key_missing"), True)
+    assert (read_problem(answer), "too long" in answer.json()["detail"]) == ((400, "idempotency_key_missing"), True)
 
 
 @pytest.mark.parametrize(
@@ -103,7 +106,7 @@ async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(of
 )
 async def test_a_program_that_leaves_out_the_prefix_is_told_the_url(office, method, path):
     answer = await office.client.request(method, path, headers=office.headers)
-    assert (code(answer), API + path in answer.json()["detail"]) == ((404, "not_found"), True)
+    assert (read_problem(answer), API + path in answer.json()["detail"]) == ((404, "not_found"), True)
 
 
 async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_reference(office):
@@ -115,13 +118,13 @@ async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_refe
         ("/api/v1/nominations/n/approve", "/api/v1/docs"),
     ):
         answer = await office.client.post(path, headers=office.headers)
-        assert (code(answer), advice in answer.json()["detail"]) == ((404, "not_found"), True), path
+        assert (read_problem(answer), advice in answer.json()["detail"]) == ((404, "not_found"), True), path
 
 
 @pytest.mark.parametrize("path", ["/nominations", "/nominations/drafts/submission_letter", "/allowances/preview"])
 async def test_the_id_of_a_new_record_does_not_hide_the_refusal_of_a_proposal(unit, path):
     proposal = {"award_id": "no-such-award", "subject_id": "new", "subject_name": "Lê Văn An", "dossier": []}
-    assert code(await unit.act(path, proposal)) == (422, "award_unknown")
+    assert read_problem(await unit.act(path, proposal)) == (422, "award_unknown")
 
 
 async def test_an_unknown_field_is_answered_with_the_known_ones(office):

@@ -17,7 +17,7 @@ from api.services.rate_limits import PublicLimits, RateLimit
 from api.web.middleware.body_limit import BYTES_PER_MB, MAX_DRAIN_BYTES, get_body_size_limit
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, sign_in_client
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.fixtures.browser import served
 from tests.fixtures.service import UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app
@@ -33,7 +33,7 @@ GRACE = 3.0
 @pytest.fixture
 async def server_url(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     """Run a server with a short read timeout, on which two files may be checked."""
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     limits = PublicLimits(checks=RateLimit(2, 3_600))
     app.state.container = replace(app.state.container, public_limits=limits)

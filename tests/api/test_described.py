@@ -12,7 +12,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
 from tests.architecture.source import PRODUCT, sources
-from tests.fixtures.service import settings_for
+from tests.fixtures.service import build_test_settings
 from tests.support.in_process import build_app, visit
 from tests.support.openapi import list_problem_codes
 
@@ -47,7 +47,7 @@ FILES = {
 @pytest.fixture(scope="module")
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
     folder = tmp_path_factory.mktemp("described")
-    with Database.connect(settings_for(folder).database_url) as database:
+    with Database.connect(build_test_settings(folder).database_url) as database:
         async with visit(await build_app(database, folder)) as client:
             answer = await client.get(f"{API}/openapi.json")
     assert answer.status_code == 200

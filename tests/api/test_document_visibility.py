@@ -20,28 +20,28 @@ from tests.adapters.persistence.samples import (
     NOW,
     PAPER,
     STANDING,
-    act,
+    add_to_now,
     at_stage,
+    build_act,
+    build_actor,
+    build_officer,
     drafted,
-    filled,
     issued,
-    later,
     move,
-    officer,
     proposed,
-    someone,
+    record_numbered_paper,
     store,
 )
 from tests.adapters.persistence.signing_walk import to_be_numbered
-from tests.api.callers import ApiClient, Json, code, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNIT = "/subjects/ban-dan-toc"
-PROOF = pdf("A proof")
+PROOF = build_plain_pdf("A proof")
 DOCUMENT_URL = f"/documents/{hashlib.sha256(PROOF).hexdigest()}"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
@@ -57,7 +57,7 @@ async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(witho
     assert (await (await sign_in_client(without_temporal, "kiem-toan")).ask(DOCUMENT_URL)).content == PROOF
     for login in ("so-y-te", "truong-khoi", "so-noi-vu", "chu-tich", "quan-tri"):
         outsider = await sign_in_client(without_temporal, login)
-        assert code(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
+        assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
 
 
 async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(without_temporal):
@@ -67,15 +67,15 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(wi
     # The unit's bloc does not read its record.
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(without_temporal, login)
-        assert code(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
+        assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
 
 
 async def test_naming_anothers_file_is_no_way_to_read_it(without_temporal):
     _, reference = await handed_in(without_temporal)
     thief = await sign_in_client(without_temporal, "so-y-te")
     named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
-    assert code(named) == (422, "document_missing")
-    assert code(await thief.ask(DOCUMENT_URL)) == (404, "unknown")
+    assert read_problem(named) == (422, "document_missing")
+    assert read_problem(await thief.ask(DOCUMENT_URL)) == (404, "unknown")
 
 
 async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(without_temporal):
@@ -106,38 +106,38 @@ async def test_a_page_gives_a_file_to_nobody_else_either(without_temporal):
 @pytest.mark.parametrize(
     ("reader", "may"),
     [
-        (officer("ban-dan-toc"), True),
-        (officer("so-y-te"), True),
+        (build_officer("ban-dan-toc"), True),
+        (build_officer("so-y-te"), True),
         (LEADER, True),
         (STANDING, True),
         (CLERK, True),
-        (officer("so-tai-chinh"), False),
-        (someone("truong-khoi-2", (Role.BLOC_LEADER, "kinh-te")), False),
-        (someone("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), False),
-        (someone("y-kien", (Role.AGENCY_OFFICER, "bao-hiem")), True),
-        (someone("y-kien-2", (Role.AGENCY_OFFICER, "thue")), False),
+        (build_officer("so-tai-chinh"), False),
+        (build_actor("truong-khoi-2", (Role.BLOC_LEADER, "kinh-te")), False),
+        (build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), False),
+        (build_actor("y-kien", (Role.AGENCY_OFFICER, "bao-hiem")), True),
+        (build_actor("y-kien-2", (Role.AGENCY_OFFICER, "thue")), False),
     ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
 def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader, may):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     step = proposed()
-    consultation = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, later(days=5))
+    consultation = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, add_to_now(days=5))
     sqlite_database.cases.record_nomination(replace(step, state=replace(step.state, consultations=(consultation,))))
     visibility = FileAccess(HeldFiles(), sqlite_database)
     assert visibility.can_read_file(reader, PAPER.sha256, NOW) is may
 
 
 def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(sqlite_database):
-    settle(sqlite_database)
-    repository, unit = sqlite_database.cases, officer("so-tai-chinh")
+    set_up_province(sqlite_database)
+    repository, unit = sqlite_database.cases, build_officer("so-tai-chinh")
     visibility = FileAccess(HeldFiles(), sqlite_database)
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     item = at_stage(NominationStage.AWAITING_DECISION)
     repository.record_nomination(item)
     number = to_be_numbered(sqlite_database, drafted((item.state,)))
     numbered = repository.record_decision(number).decision
-    awaiting_seal = repository.record_decision(filled(numbered)).decision
+    awaiting_seal = repository.record_decision(record_numbered_paper(numbered)).decision
     assert awaiting_seal.numbered_paper is not None
     assert not visibility.can_read_file(unit, awaiting_seal.numbered_paper.sha256, NOW)
     assert visibility.can_read_file(CLERK, awaiting_seal.numbered_paper.sha256, NOW)
@@ -148,12 +148,12 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
 
 @pytest.mark.parametrize(
     ("reader", "may"),
-    [(officer("ban-dan-toc"), True), (STANDING, True), (officer("so-y-te"), False), (LEADER, False)],
+    [(build_officer("ban-dan-toc"), True), (STANDING, True), (build_officer("so-y-te"), False), (LEADER, False)],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
 def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_database, reader, may):
-    settle(sqlite_database)
-    colleague = someone("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
+    set_up_province(sqlite_database)
+    colleague = build_actor("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
     rating = Rating(2022, RatingLevel.EXCELLENT)
     sqlite_database.subject_records.declare("ban-dan-toc", "f-1", rating, PAPER, colleague, "k-1", NOW)
     visibility = FileAccess(HeldFiles(), sqlite_database)
@@ -161,11 +161,11 @@ def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_
 
 
 def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     letter = replace(PAPER, sha256="c" * 64)
     case = store(sqlite_database, NominationStage.IN_APPRAISAL)
-    returning = replace(act("return", STANDING, reason="Thiếu"), attachments=(letter,))
+    returning = replace(build_act("return", STANDING, reason="Thiếu"), attachments=(letter,))
     move(sqlite_database, case, NominationAct.RETURN, returning)
     files = FileAccess(HeldFiles(), sqlite_database)
-    readers = (STANDING, officer("ban-dan-toc"), officer("so-y-te"), LEADER)
+    readers = (STANDING, build_officer("ban-dan-toc"), build_officer("so-y-te"), LEADER)
     assert [files.can_read_file(one, letter.sha256, NOW) for one in readers] == [True, True, False, False]

@@ -4,11 +4,11 @@ import hashlib
 from collections.abc import AsyncIterator
 from urllib.parse import quote
 
-from tests.api.callers import API, code, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import API, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app, visit
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 MEGABYTE = 1024 * 1024
 
@@ -32,20 +32,20 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_
 async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     content = b"<html><script>alert(1)</script>"
     refused = await unit.upload("bao-cao.pdf", "achievement_report", content)
-    assert code(refused) == (422, "file_kind_refused")
+    assert read_problem(refused) == (422, "file_kind_refused")
     assert "một trang web" in refused.json()["detail"]
     assert "pdf, csv, xls" in refused.json()["detail"]
     digest = hashlib.sha256(content).hexdigest()
-    assert code(await unit.ask(f"/documents/{digest}")) == (404, "unknown")
-    misnamed = await unit.upload("bao-cao.docx", "achievement_report", pdf())
-    assert code(misnamed) == (422, "file_misnamed")
+    assert read_problem(await unit.ask(f"/documents/{digest}")) == (404, "unknown")
+    misnamed = await unit.upload("bao-cao.docx", "achievement_report", build_plain_pdf())
+    assert read_problem(misnamed) == (422, "file_misnamed")
 
 
 async def test_a_document_over_the_limit_is_refused(unit):
-    fits = await unit.upload("a.pdf", "other", pdf(size=UPLOAD_LIMIT_MB * MEGABYTE))
+    fits = await unit.upload("a.pdf", "other", build_plain_pdf(size=UPLOAD_LIMIT_MB * MEGABYTE))
     assert fits.status_code == 201
-    longer = await unit.upload("a.pdf", "other", pdf(size=UPLOAD_LIMIT_MB * MEGABYTE + 1))
-    assert code(longer) == (413, "file_too_large")
+    longer = await unit.upload("a.pdf", "other", build_plain_pdf(size=UPLOAD_LIMIT_MB * MEGABYTE + 1))
+    assert read_problem(longer) == (413, "file_too_large")
     assert longer.json()["facts"] == {"limit": str(UPLOAD_LIMIT_MB)}
 
 
@@ -57,35 +57,35 @@ async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(without_tem
 
     headers = {"Content-Type": "application/json"}
     answer = await without_temporal.post(f"{API}/session", content=body(), headers=headers)
-    assert code(answer) == (413, "request_too_large")
+    assert read_problem(answer) == (413, "request_too_large")
 
 
 async def test_documents_are_for_those_who_have_signed_in(without_temporal, unit):
     url = f"{API}/documents/{'0' * 64}"
-    assert code(await without_temporal.get(url)) == (401, "not_signed_in")
-    assert code(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
-    assert code(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
+    assert read_problem(await without_temporal.get(url)) == (401, "not_signed_in")
+    assert read_problem(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
+    assert read_problem(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
 
 
 async def test_while_the_virus_scanner_is_unavailable_nothing_is_accepted(sqlite_database, tmp_path):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, clamav_address=NO_SERVER)
     async with visit(app) as client:
         unit = await sign_in_client(client, "ban-dan-toc")
-        answer = await unit.upload("a.pdf", "other", pdf())
-    assert code(answer) == (503, "scanner_away")
+        answer = await unit.upload("a.pdf", "other", build_plain_pdf())
+    assert read_problem(answer) == (503, "scanner_away")
     assert answer.headers["retry-after"]
     assert not (tmp_path / "documents").exists()
 
 
 async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, tmp_path):
-    half = pdf(size=MEGABYTE // 2)
-    settle(sqlite_database)
+    half = build_plain_pdf(size=MEGABYTE // 2)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)
     async with visit(app) as client:
         unit, other = await sign_in_client(client, "ban-dan-toc"), await sign_in_client(client, "so-y-te")
         proof = (await unit.upload("a.pdf", "evidence", half)).json()
-        assert code(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
+        assert read_problem(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
         assert (await other.upload("b.pdf", "other", half + b"b")).status_code == 201
         rating = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
         await unit.do("/subjects/ban-dan-toc/facts", rating | {"evidence": proof}, 201)

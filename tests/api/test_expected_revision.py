@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from tests.api.callers import code, fresh_key, sign_in_client
+from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.api.features.webhooks.test_inbox import joined
 from tests.api.nominations.test_many_acts import UNITS, proposed
 from tests.api.test_taking_back import stage_of
@@ -106,10 +106,10 @@ async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(caller,
     office = await sign_in_client(caller, "so-noi-vu")
     seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]
     undo = f"/nominations/{case}/taking-back?expected_revision="
-    assert code(await colleague.act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
+    assert read_problem(await colleague.act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
     outsider = await sign_in_client(caller, UNITS[1])
-    assert code(await outsider.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
-    key = fresh_key()
+    assert read_problem(await outsider.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
+    key = make_unique_key()
     receipt = await colleague.do(f"{undo}{seen}", {}, key=key)
     assert await colleague.do(f"{undo}{seen}", {}, key=key) == receipt
     assert await colleague.do(undo.partition("?")[0], {}, key=key) == receipt

@@ -8,7 +8,7 @@ from fastapi import FastAPI
 
 from api.services.rate_limits import MAX_CONCURRENT_EXPORTS
 from api.web.container import Container
-from tests.api.callers import API, code
+from tests.api.callers import API, read_problem
 from tests.fixtures.province import PASSWORD
 
 
@@ -31,7 +31,7 @@ async def test_an_export_too_many_must_be_retried_later(without_temporal):
 async def test_a_year_of_the_archive_is_one_that_there_can_be(without_temporal, auditor):
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):
-            assert code(await auditor.ask(path, year=year)) == (422, "request_invalid")
+            assert read_problem(await auditor.ask(path, year=year)) == (422, "request_invalid")
     headers = auditor.headers | {"Last-Event-ID": "9" * 5000}
     answer = await without_temporal.get(f"{API}/events/stream", headers=headers)
-    assert code(answer) == (404, "unknown")
+    assert read_problem(answer) == (404, "unknown")

@@ -9,13 +9,13 @@ from api.web.translated_reasons import translate_reasons
 from suyton.domain.errors import ListFact, ScoreMissing
 from suyton.domain.nomination.incidents import UNCOUNTED
 from suyton.wording import Wording
-from tests.api.callers import API, in_days
+from tests.api.callers import API, format_days_ahead
 
 CULTURE = "Sở Văn hóa, Thể thao và Du lịch"
 
 
 async def test_a_problem_has_its_lists_as_arrays(unit):
-    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
     problem = (await unit.act("/rounds", opening)).json()
     assert problem["facts"]["roles"] == "bloc_deputy, bloc_leader"
     assert problem["lists"] == {"roles": ["bloc_deputy", "bloc_leader"]}

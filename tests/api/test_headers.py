@@ -12,10 +12,10 @@ from suyton.adapters.persistence.accounts.credentials import Credentials
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from tests.support.papers.plain_papers import pdf
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.support.papers.plain_papers import build_plain_pdf
 
 CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}
 
@@ -23,8 +23,8 @@ CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}
 @pytest.fixture
 async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
     """A browser at a service behind a TLS proxy."""
-    settle(sqlite_database)
-    settings = replace(settings_for(tmp_path), cookie_secure=True)
+    set_up_province(sqlite_database)
+    settings = replace(build_test_settings(tmp_path), cookie_secure=True)
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
     transport = httpx.ASGITransport(app, raise_app_exceptions=False)
     async with httpx.AsyncClient(transport=transport, base_url="https://thidua.test") as browser:
@@ -32,7 +32,7 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
 
 
 async def test_nothing_but_styles_and_scripts_is_cached_by_a_browser_or_a_proxy(without_temporal, unit):
-    paper = await unit.upload("a.pdf", "other", pdf())
+    paper = await unit.upload("a.pdf", "other", build_plain_pdf())
     answers = [await unit.ask(path) for path in ("/me", "/tasks", "/nominations", "/history")]
     answers += [paper, await unit.ask(f"/documents/{paper.json()['sha256']}")]
     answers += [await without_temporal.get(path) for path in ("/sign-in", "/tasks", "/nowhere")]

@@ -1,6 +1,6 @@
 """A thematic movement from its launch to its review, through the API."""
 
-from tests.api.callers import MERIT, code, sign_in_client
+from tests.api.callers import MERIT, read_problem, sign_in_client
 
 LAUNCH = {
     "name": "Chuyển đổi số 2026-2030",
@@ -13,16 +13,16 @@ AIMS = {"unit_id": "ban-dan-toc", "award_ids": [MERIT], "targets": "100% hồ s�
 
 
 async def test_the_standing_body_launches_a_movement_and_units_join_it(without_temporal, unit, office, sqlite_database):
-    assert code(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
+    assert read_problem(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
     reversed_ = {**LAUNCH, "ends_on": "2025-12-31"}
-    assert code(await office.act("/movements", reversed_)) == (422, "period_reversed")
+    assert read_problem(await office.act("/movements", reversed_)) == (422, "period_reversed")
     await office.do_twice("/movements", LAUNCH, 201)
-    assert code(await office.act("/movements", LAUNCH)) == (409, "wrong_stage")
+    assert read_problem(await office.act("/movements", LAUNCH)) == (409, "wrong_stage")
     for notified in ("ban-dan-toc", "so-y-te"):
         notices = await (await sign_in_client(without_temporal, notified)).read_list("/notices")
         assert [one["code"] for one in notices] == ["movement_launched"], "each unit, once"
 
-    assert code(await office.act(f"{HERE}/registrations", AIMS)) == (403, "not_authorised")
+    assert read_problem(await office.act(f"{HERE}/registrations", AIMS)) == (403, "not_authorised")
     await unit.do(f"{HERE}/registrations", AIMS)
     (movement,) = await unit.read_list("/movements")
     assert movement["registrations"]["ban-dan-toc"]["targets"] == AIMS["targets"]

@@ -6,7 +6,7 @@ from api.routes.routers import ROUTES
 from api.schemas.responses import Listed
 from api.web.paging import OptionalPageParams, cut_page
 from suyton.domain.errors import CursorInvalid
-from tests.api.callers import API, code
+from tests.api.callers import API, read_problem
 
 
 def test_every_collection_takes_a_page_size_and_a_cursor():
@@ -39,7 +39,7 @@ async def test_a_collection_that_came_whole_still_does(auditor):
     whole = await auditor.read("/units", limit=1)
     assert (len(whole["items"]) > 1, whole["next_cursor"]) == (True, "")
     assert await auditor.read("/units", page_size=len(whole["items"])) == whole
-    assert code(await auditor.ask("/units", cursor="2")) == (400, "cursor_invalid")
+    assert read_problem(await auditor.ask("/units", cursor="2")) == (400, "cursor_invalid")
 
 
 def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():

@@ -5,7 +5,7 @@ import pytest
 from api.routes import events
 from api.routes.routers import ROUTES
 from api.web.routing import JsonRoute, list_filters
-from tests.api.callers import API, code
+from tests.api.callers import API, read_problem
 
 IGNORED = "X-Ignored-Parameters"
 
@@ -37,7 +37,7 @@ IGNORED = "X-Ignored-Parameters"
 )
 async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_advice(unit, path, advice):
     answer = await unit.client.get(API + path, headers=unit.headers | {"Accept-Language": "en"})
-    assert code(answer) == (422, "parameter_unknown")
+    assert read_problem(answer) == (422, "parameter_unknown")
     assert advice in answer.json()["detail"]
 
 

@@ -12,7 +12,7 @@ from sqlalchemy import event
 
 from suyton.adapters.monitoring.logs import request_id
 from tests.api.callers import sign_in_client
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
 MOST = {
@@ -30,7 +30,7 @@ MOST = {
 @pytest.fixture
 async def service(tmp_path):
     """A service of its own: what other tests enter, such as a merger, changes the counts."""
-    async with running_dev_server() as server, running(server.client, tmp_path) as service:
+    async with running_dev_server() as server, run_service(server.client, tmp_path) as service:
         yield service
 
 

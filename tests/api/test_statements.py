@@ -10,8 +10,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from tests.adapters.persistence import samples
-from tests.factories.databases import settle
-from tests.fixtures.province import rule_packs
+from tests.factories.databases import set_up_province
+from tests.fixtures.province import load_rule_packs
 from tests.support.in_process import build_app, visit
 from tests.support.statements import sent_to
 
@@ -33,7 +33,7 @@ FOR_SIGNERS_CARD = {"/signing": 30}
 
 def judged(step: Step[CaseT]) -> Step[CaseT]:
     """By a pack that is there; the samples name one that is gone."""
-    pack = rule_packs().select_rulebook_for_year(2023)
+    pack = load_rule_packs().select_rulebook_for_year(2023)
     pack_of = {"pack_id": pack.pack_id, "pack_sha256": pack.pack_sha256}
     known = {name: value for name, value in pack_of.items() if hasattr(step.state, name)}
     return replace(step, state=replace(step.state, **known))
@@ -61,7 +61,7 @@ def add_cases(database: Database, numbers: range) -> None:
 async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_database, tmp_path, login, monkeypatch):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     now = datetime.now(UTC)
     secret, _ = sqlite_database.credentials.create_session(login, now, now + timedelta(hours=1))
     app = await build_app(sqlite_database, tmp_path)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.api.callers import code
+from tests.api.callers import read_problem
 from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 DAY = "2031-01-01"
@@ -29,7 +29,7 @@ async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(o
             sent = {field: typed if one == "?" else one for field, one in body.items()}
             answer = await caller.act(path, sent)
             if refusal:
-                assert code(answer) == (422, refusal), (path, typed)
+                assert read_problem(answer) == (422, refusal), (path, typed)
             else:
                 assert answer.is_success, answer.text
 
@@ -42,5 +42,5 @@ async def test_a_picture_that_cannot_be_rendered_is_refused(admin, holder):
         return await admin.act("/provinces/bac-kan/pictures", body)
 
     for content, refusal in BAD_PICTURES:
-        assert code(await use(content)) == (422, refusal)
+        assert read_problem(await use(content)) == (422, refusal)
     assert (await use(GOOD_PICTURE)).status_code == 200

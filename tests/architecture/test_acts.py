@@ -134,8 +134,8 @@ def check_samples(kind: Kind) -> Iterator[str]:
         keys = {name, f"{noun}.{name}", f"{full_name(kind)}.{name}"}
         if noun in WORKFLOW_NOUNS or (not keys & BY_NAME.keys() and full_name(kind) not in WHOLE_FORMS):
             yield f'{path_of(kind)}: `list_path_values`, which lists the values of "{name}"'
-    if issubclass(kind, OnNomination) and not is_offered(kind, cases.nomination()):
-        if not is_offered(kind, prepare_case(kind, cases.nomination())):
+    if issubclass(kind, OnNomination) and not is_offered(kind, cases.build_nomination()):
+        if not is_offered(kind, prepare_case(kind, cases.build_nomination())):
             yield f"{SAMPLES_FILE}: a `Sample` that prepares a case for which it `is_called_for`"
         if not re.search(rf'"(nomination\.)?{get_request_name(kind)}"', read_openings()):
             yield f'tests/simulation/openings.py: a script that leads to "{full_name(kind)}"'
@@ -155,9 +155,9 @@ def check_changed_fields(kind: Kind) -> Iterator[str]:
     """Do the act's example, and name the changed fields that a past day would show with today's value."""
     if not (issubclass(kind, OnNomination) and "endpoint" in vars(kind) and list_rows(kind)):
         return
-    before = prepare_case(kind, cases.nomination(min(list_rows(kind)[0].at)))
+    before = prepare_case(kind, cases.build_nomination(min(list_rows(kind)[0].at)))
     try:
-        after = cases.done(before, build_request(kind, Anyone("x", "Người"), before)).state
+        after = cases.apply_request(before, build_request(kind, Anyone("x", "Người"), before)).state
     except (DomainError, ValidationError):
         return  # the example does not fit this case
     for name, one in map_field_disclosures(Nomination).items():

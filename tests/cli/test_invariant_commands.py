@@ -10,13 +10,13 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.record.fact_acts import FactStanding
 from tests.adapters.persistence.wrong_data import PERSON, Awards
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.support.tampering import tamper
 
 
 @pytest.fixture
 def awards(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     awards = Awards(sqlite_database)
     awards.grant()
     return awards

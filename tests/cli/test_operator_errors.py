@@ -15,8 +15,8 @@ from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, append_new_key
 from suyton.cli import serve
 from suyton.cli.service_settings import share_embedded_settings
 from suyton.process import CannotStart, StateFolder, find_free_port
-from tests.factories.databases import settle
-from tests.fixtures.service import settings_for
+from tests.factories.databases import set_up_province
+from tests.fixtures.service import build_test_settings
 
 
 @pytest.mark.parametrize(
@@ -97,7 +97,7 @@ def test_nobody_is_told_to_replace_a_key_file_that_they_may_not_read():
 
 
 def test_a_password_link_has_the_public_url(sqlite_database, sqlite_url, capsys):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_PUBLIC_URL": "https://thidua.test"}
     assert run(["access", "quan-tri", "--reason", "Quên mật khẩu"], environ) == 0
     assert " https://thidua.test/join/" in capsys.readouterr().out
@@ -110,7 +110,7 @@ def test_a_password_link_has_the_public_url(sqlite_database, sqlite_url, capsys)
 def test_commands_find_the_embedded_service_only_while_it_runs(command, action, tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(f"suyton.cli.{action}", called := AsyncMock(return_value={}))
     (tmp_path / "suyton.db").touch()
-    line, settings = [*command.split(), "--var", str(tmp_path)], settings_for(tmp_path)
+    line, settings = [*command.split(), "--var", str(tmp_path)], build_test_settings(tmp_path)
     with share_embedded_settings(tmp_path, settings):
         assert run(line, {}) == 2  # as after a crash
         assert "Start `suyton serve`" in capsys.readouterr().err

@@ -22,10 +22,10 @@ from suyton.adapters.temporal.worker_status import WorkerStatus
 from suyton.cli.repair import _repair_workflows
 from suyton.cli.workers import check_local_workers
 from suyton.version import VERSION
-from tests.fixtures.province import rule_packs
-from tests.fixtures.service import settings_for
+from tests.fixtures.province import load_rule_packs
+from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.messages import NominationCase
 
@@ -34,7 +34,7 @@ from workflows.messages import NominationCase
 async def settings(sqlite_url, tmp_path):
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
-        yield replace(settings_for(tmp_path), database_url=sqlite_url, temporal_address=address)
+        yield replace(build_test_settings(tmp_path), database_url=sqlite_url, temporal_address=address)
 
 
 @asynccontextmanager
@@ -58,7 +58,7 @@ async def find_troubles(settings, database):
 
 
 async def wait_for_problem(settings, problem):
-    await until(lambda: check_local_workers(settings), lambda found: [*found.values()] == [problem])
+    await wait_until(lambda: check_local_workers(settings), lambda found: [*found.values()] == [problem])
 
 
 def set_revision(database, revision):
@@ -113,15 +113,15 @@ async def test_repair_brings_back_what_an_emptied_temporal_lacks_and_cases_start
     assert await _repair_workflows(settings, dry_run=False, trust_database=False) == 0
     assert await client.get_schedule_handle("verification").describe()
 
-    case = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
+    case = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
     starts = StartOptionsBuilder(client, "nobody")
     monkeypatch.setattr("api.services.temporal.starts.RECHECK_SECONDS", 0)
-    await until(lambda: starts.build_options(NOMINATION.chain, case), lambda options: options["search_attributes"])
+    await wait_until(lambda: starts.build_options(NOMINATION.chain, case), lambda options: options["search_attributes"])
     names = [key.name for key in SEARCH_ATTRIBUTES]
     await client.operator_service.remove_search_attributes(
         RemoveSearchAttributesRequest(namespace=client.namespace, search_attributes=names)
     )
-    await until(
+    await wait_until(
         lambda: StartOptionsBuilder(client).build_options(NOMINATION.chain, case),
         lambda options: not options["search_attributes"],
     )

@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import Service
-from tests.support.papers.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 DOCS = Path(__file__).parents[2] / "docs"
 KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")
@@ -30,7 +30,7 @@ def papers(tmp_path: Path) -> Path:
     folder = tmp_path / "papers"
     folder.mkdir()
     for kind in KINDS:
-        (folder / f"{kind}.pdf").write_bytes(pdf(kind))
+        (folder / f"{kind}.pdf").write_bytes(build_plain_pdf(kind))
     return folder
 
 

@@ -20,9 +20,9 @@ from openapi_python_client.config import Config, ConfigFile, MetaType
 from api.web.openapi import build_problem_document, load_openapi_document
 from tests.api.callers import KINDS, MERIT, sign_in_client
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNITS = NOMINEE, LEADER, DEPUTY = "so-tu-phap", "van-phong", "thanh-tra"
 OFFICE, SECRETARY, SIGNER = "so-noi-vu", "thu-ky", "pho-chu-tich"
@@ -89,7 +89,7 @@ async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tm
 
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path) as service,
+        run_service(server.client, tmp_path) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=30) as http,
     ):
         year = (await read(OFFICE, "organisation_awards")).year
@@ -98,7 +98,9 @@ async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tm
         opening = models.OpenRound(bloc_id="noi-chinh", year=year, scores_due_at=due)
         round_ = (await act(LEADER, "rounds_open_round", opening)).id
         uploads = [
-            models.DocumentsStoreBody(theirs.File(BytesIO(pdf(kind)), f"{kind}.pdf", "application/pdf"), kind)
+            models.DocumentsStoreBody(
+                theirs.File(BytesIO(build_plain_pdf(kind)), f"{kind}.pdf", "application/pdf"), kind
+            )
             for kind in KINDS
         ]
         dossier = [await read(NOMINEE, "documents_store", body=one) for one in uploads]

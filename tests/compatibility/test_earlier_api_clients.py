@@ -17,14 +17,14 @@ from suyton.adapters.temporal.connection import connect
 from suyton.version import VERSION
 from tests.api.callers import API
 from tests.compatibility.released_code import RELEASES
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
 
 Json = dict[str, Any]
 RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number, _ in enumerate(RELEASES, 1)]
 
 
 async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
-    settings = settings_for(tmp_path)
+    settings = build_test_settings(tmp_path)
     with Database.connect(settings.database_url) as database:
         app = application(settings, database, await connect(NO_SERVER, lazy=True))
         async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as client:

@@ -7,7 +7,7 @@ import pytest
 
 from tests.api.callers import API, sign_in_client
 from tests.compatibility.released_code import RELEASES, check_out_release, run_released
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
 pytestmark = pytest.mark.timeout(600)
@@ -32,7 +32,7 @@ async def test_a_release_plays_its_story_and_verifies_the_counts(commit, tmp_pat
     release = check_out_release(commit, tmp_path)
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path) as service,
+        run_service(server.client, tmp_path) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=30) as client,
     ):
         await assert_succeeds(release, "-c", PLAY_STORY, service.base_url)

@@ -17,7 +17,7 @@ from suyton.domain.unsent_messages import (
     list_unsent_acts_of_round,
     list_unsent_acts_of_sitting,
 )
-from tests.domain.cases import NOW, award_rule, decision, nomination, rulebook, sitting
+from tests.domain.cases import NOW, award_rule, build_nomination, build_rulebook, decision, sitting
 from tests.domain.test_outcomes import ITEM, ROUND, RULES, of_one
 
 S = NominationStage
@@ -49,31 +49,31 @@ def names(acts):
 @pytest.mark.parametrize("case", ROUNDS)
 def test_a_round_owes_what_its_nomination_lacks(case):
     round_, stage, expected = ROUNDS[case]
-    assert names(list_unsent_acts_of_round(round_, [nomination(stage)], (), RULES)) == expected
+    assert names(list_unsent_acts_of_round(round_, [build_nomination(stage)], (), RULES)) == expected
 
 
 def test_a_candidate_that_has_acted_since_and_is_not_on_the_ballot_is_taken_off_it():
-    case = nomination(S.IN_BLOC)
+    case = build_nomination(S.IN_BLOC)
     assert names(list_unsent_acts_of_round(VOTING, [case], [case.id], RULES)) == []
     assert list(list_unheard_withdrawals(VOTING, [case], [case.id])) == [case]
     assert list(list_unheard_withdrawals(replace(VOTING, withdrawn=TAKEN_OFF), [case], [case.id])) == []
 
 
 def test_only_an_award_for_the_leading_unit_ends_the_others():
-    rules = rulebook(replace(award_rule(), candidates=CandidateRule.TOP_SCORER))
-    case = replace(nomination(S.IN_BLOC), id="other", unit_id="not-leading")
+    rules = build_rulebook(replace(award_rule(), candidates=CandidateRule.TOP_SCORER))
+    case = replace(build_nomination(S.IN_BLOC), id="other", unit_id="not-leading")
     assert names(list_unsent_acts_of_round(VOTING, [case], (), rules)) == ["not_acclaim"]
     assert names(list_unsent_acts_of_round(VOTING, [case], (), RULES)) == []
 
 
 def test_an_item_that_was_added_and_undone_is_placed_and_released():
     acts = list_unsent_acts_of_sitting(
-        sitting(SittingStage.CONVENED), [replace(nomination(S.AWAITING_COUNCIL), id="x")]
+        sitting(SittingStage.CONVENED), [replace(build_nomination(S.AWAITING_COUNCIL), id="x")]
     )
     assert names(acts) == ["place_on_agenda", "take_off_agenda"]
 
 
 def test_a_name_that_was_struck_out_for_a_lost_withdrawal_is_released():
-    draft, case = decision(DecisionStage.IN_SIGNING), nomination(S.IN_SIGNING)
+    draft, case = decision(DecisionStage.IN_SIGNING), build_nomination(S.IN_SIGNING)
     struck = replace(draft.recipients[0], nomination_id=case.id, struck="Rút")
     assert names(list_unsent_acts_of_decision(replace(draft, recipients=(struck,)), [case]))[-1] == "send_back"

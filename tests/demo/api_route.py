@@ -6,7 +6,7 @@ import subprocess
 
 from starlette.routing import Match
 
-from tests.api.callers import API, code, sign_in_client
+from tests.api.callers import API, read_problem, sign_in_client
 from tests.support.documented import ROOT
 
 
@@ -41,7 +41,7 @@ class Users:
         """Send an act whose refusal must name this step first; return the step's path."""
         answer = await (await self.get(login)).act(path, body)
         problem = answer.json()
-        assert code(answer)[0] == status, problem
+        assert read_problem(answer)[0] == status, problem
         step = problem["next_steps"][0]
         assert (step["act"], step["role"], step["method"]) == (act, role, "POST"), problem
         assert step["title"] in problem["detail"]

@@ -4,12 +4,12 @@ from suyton.adapters.documents.configured import build_document_store
 from suyton.cli.serve import migrate_and_seed_database
 from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client
-from tests.fixtures.service import settings_for
+from tests.fixtures.service import build_test_settings
 from tests.support.in_process import build_app, visit
 
 
 async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp_path):
-    database, store = sqlite_database, build_document_store(settings_for(tmp_path))
+    database, store = sqlite_database, build_document_store(build_test_settings(tmp_path))
     for _ in range(2):
         rulebooks = migrate_and_seed_database(database, store, "son-ha")
     [imported] = database.history_imports.list_imports("son-ha")

@@ -18,7 +18,7 @@ from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import Role
 from suyton.domain.person import Relieve
 from tests.factories.databases import QUICK_HASHER
-from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
+from tests.fixtures.province import PASSWORD, actor, load_rule_packs, province_file
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 
@@ -87,7 +87,7 @@ def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database)
     people, keeper = sqlite_database.people, sqlite_database.accounts.get_actor("quan-tri")
     clerk = people.get_person("van-thu")
     relieve = Relieve(keeper, "records_clerk/bac-kan", "Chuyển công tác")
-    people.apply_request(clerk, relieve, "k1", NOW, rule_packs().packs()[-1])
+    people.apply_request(clerk, relieve, "k1", NOW, load_rule_packs().packs()[-1])
     load_province_file(sqlite_database)
     assert people.get_person("van-thu").list_unexpired_appointments(NOW + timedelta(days=1)) == ()
 

@@ -26,10 +26,10 @@ from suyton.demo.story import STORY_FILES, play_story_and_print_result
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
-from tests.api.callers import MERIT, in_days
+from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
 from tests.fixtures.province import PASSWORD, get_this_year
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.support.documented import blocks
 from tests.support.not_run import needs_curl
@@ -52,7 +52,10 @@ class Played:
 async def played(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Played]:
     """A service of its own, in which 2023 has been played and 2024 left open."""
     lines: list[str] = []
-    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("story")) as service:
+    async with (
+        running_dev_server() as temporal,
+        run_service(temporal.client, tmp_path_factory.mktemp("story")) as service,
+    ):
         assert await asyncio.to_thread(_led_through, service.base_url, lines), "\n".join(lines)
         yield Played(service.base_url, service.database, lines, service.app)
 
@@ -294,9 +297,9 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
     units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
-    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": in_days(1)}
+    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": format_days_ahead(1)}
     proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).dossier()}
-    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(1)}
+    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(1)}
 
     await early(leader, "/rounds", opening, "rotate_bloc", "standing_officer")
     path = await early(leader, "/nominations", proposal, "rotate_bloc", "standing_officer")
@@ -325,7 +328,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
         await follow(unit, round_, "cast", yes)
     await follow(leader, round_, "report_round", {})
 
-    convening = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.01), "nomination_ids": [case_id]}
+    convening = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": [case_id]}
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich", "nomination_ids": [case_id]}
     await early(office, "/sittings", convening, "pass_appraisal", "standing_officer")
     await follow(office, case, "pass_appraisal", {"remark": "Đã đối chiếu."})

@@ -9,9 +9,9 @@ import httpx
 import pytest
 
 from suyton.cli.serve import describe_demonstration
-from tests.api.callers import in_days
+from tests.api.callers import format_days_ahead
 from tests.demo.api_route import Users
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, read_page, without_papers
 from tests.support.papers.plain_papers import SECRET
@@ -24,7 +24,7 @@ FIRST_TOUR, SECOND_TOUR = "/demo/tours/vhxh", "/demo/tours/kinh-te"
 @pytest.fixture
 async def tourist(tmp_path):
     """A browser at a service of its own, since a tour uses up its bloc's year."""
-    async with running_dev_server() as temporal, running(temporal.client, tmp_path) as service:
+    async with running_dev_server() as temporal, run_service(temporal.client, tmp_path) as service:
         container = service.app.state.container
         service.app.state.container = replace(
             container,
@@ -88,7 +88,7 @@ async def test_a_visitor_takes_the_whole_route_and_the_next_one_gets_another_blo
     # Somebody else's round is not taken over.
     year, leaders = int(case.split("/")[2][:4]), {"leader_unit_id": "so-tai-chinh", "deputy_unit_id": "so-xay-dung"}
     await act("so-noi-vu", f"/blocs/kinh-te/years/{year}/leaders", leaders)
-    await act("so-tai-chinh", "/rounds", {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(1)})
+    await act("so-tai-chinh", "/rounds", {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(1)})
     assert list_tour_buttons(await open_page(tourist, "/demo")) == ["/demo/tours/noi-chinh", FIRST_TOUR]
     assert (await tourist.post(SECOND_TOUR)).url.path == "/demo"
     assert (await tourist.post("/demo/tours/noi-chinh")).url.path == f"/rounds/{year}.noi-chinh/proposal"

@@ -10,14 +10,14 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import KINDS, MERIT, in_days
+from tests.api.callers import KINDS, MERIT, format_days_ahead
 from tests.demo.api_route import Users
 from tests.fixtures.province import get_this_year
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, read_page, without_papers
 from tests.pages.signing_in import sign_in
-from tests.support.papers.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = pytest.mark.usefixtures("patient_receipts")
 
@@ -27,7 +27,10 @@ MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
 
 @pytest.fixture(scope="module")
 async def site(tmp_path_factory):
-    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("route")) as service:
+    async with (
+        running_dev_server() as temporal,
+        run_service(temporal.client, tmp_path_factory.mktemp("route")) as service,
+    ):
         record = service.database.cases.record_nomination
 
         def record_slowly(*arguments):
@@ -45,7 +48,7 @@ async def http(site):
 
 
 async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
-    users, year, closing = Users(http), get_this_year(), {"closes_at": in_days(1)}
+    users, year, closing = Users(http), get_this_year(), {"closes_at": format_days_ahead(1)}
     units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
     round_, office = f"/rounds/{year}.noi-chinh", await users.get(OFFICE)
 
@@ -61,7 +64,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
             await do(login, papers, {"choices": {case: "yes"}}, stage if login == logins[-1] else "")
 
     await do(OFFICE, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy})
-    await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": in_days(1)})
+    await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": format_days_ahead(1)})
     case = await do(nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).dossier()})
     scores = [{"unit_id": one, "score": 95} for one in units]
     for score in scores:
@@ -71,7 +74,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     await vote(round_, units, "acclaimed")
     await do(leader, f"{round_}/report", {}, "in_appraisal")
     await do(OFFICE, f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu."}, "awaiting_council")
-    agenda = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.01), "nomination_ids": [case]}
+    agenda = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": [case]}
     sitting = f"/sittings/{await do(SECRETARY, '/sittings', agenda, 'in_council')}"
     await do(SECRETARY, f"{sitting}/presence", closing | {"present": MEMBERS})
     await vote(sitting, MEMBERS, "awaiting_decision")
@@ -115,7 +118,7 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http
 
     await do(OFFICE, "/blocs/kinh-te", "rotate_bloc", year=year, leader_unit_id=leader, deputy_unit_id=deputy)
     await do(leader, "/blocs/kinh-te", "open_round", year=year, scores_due_at=tomorrow)
-    files = {f"paper:{kind}": (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
+    files = {f"paper:{kind}": (f"{kind}.pdf", build_plain_pdf(kind)) for kind in KINDS}
     proposal = f"{round_}/proposal?unit_id={nominee}&award_id={MERIT}"
     await do(nominee, proposal, "propose", "in_bloc", files=files, summary="Hoàn thành tốt")
     for unit in units:
@@ -124,7 +127,11 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http
     await do(leader, round_, "open_ballot", "in_ballot", closes_at=tomorrow)
     await vote(records.get_round(round_id).ballot_id, units, "acclaimed")
     await do(
-        leader, round_, "report_round", "in_appraisal", files={"paper:conference_minutes": ("bien-ban.pdf", pdf())}
+        leader,
+        round_,
+        "report_round",
+        "in_appraisal",
+        files={"paper:conference_minutes": ("bien-ban.pdf", build_plain_pdf())},
     )
     await do(OFFICE, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
     sitting = await do(SECRETARY, "/sittings/new", "convene", "in_council", meets_at=format_time_in(minutes=2))

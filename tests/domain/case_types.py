@@ -49,8 +49,8 @@ class CaseType(NamedTuple):
     scopes: Scopes
 
 
-AT_NOMINATION = nomination.build_role_scopes(cases.nomination(), cases.AGENCY)
-AT_ROUND = bloc_round.build_role_scopes(cases.bloc_round(), UNIT)
+AT_NOMINATION = nomination.build_role_scopes(cases.build_nomination(), cases.AGENCY)
+AT_ROUND = bloc_round.build_role_scopes(cases.build_round(), UNIT)
 AT_DECISION = decision.build_role_scopes(cases.decision())
 AT_ASSIGNMENT = assignment.build_role_scopes(cases.assignment(), "so-noi-vu")
 AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())

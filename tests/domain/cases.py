@@ -56,7 +56,7 @@ PACK = {"pack_id": "test-pack", "pack_sha256": "0" * 64, "pack_reason": "the tes
 SOURCE = Citation("made for a test", confirmed=False)
 
 
-def someone(
+def build_actor(
     role: Role,
     scope_id: str = "",
     *,
@@ -71,20 +71,22 @@ def someone(
     )
 
 
-def act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1") -> Act:
+def build_act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1") -> Act:
     return Act(key, actor, at, reason)
 
 
-def done(case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW) -> Step[CaseT]:
+def apply_request(
+    case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW
+) -> Step[CaseT]:
     """What a person's request comes to."""
-    return request.validate_and_apply(case, act_of(request, at), rules or rulebook())
+    return request.validate_and_apply(case, act_of(request, at), rules or build_rulebook())
 
 
-def paper(kind: str, digit: str = "a") -> DocumentReference:
+def build_document(kind: str, digit: str = "a") -> DocumentReference:
     return DocumentReference(digit * 64, 10, "application/pdf", f"{kind}.pdf", kind)
 
 
-def ballot_rule(
+def build_ballot_rule(
     threshold: Ratio = Ratio(1, 2),
     quorum: Ratio = Ratio(2, 3),
     quota: int | None = None,
@@ -105,14 +107,14 @@ def award_rule(
         award_id,
         candidates,
         ("submission_letter", "achievement_report"),
-        bloc or ballot_rule(),
-        council or ballot_rule(),
+        bloc or build_ballot_rule(),
+        council or build_ballot_rule(),
         "chairman",
         SOURCE,
     )
 
 
-def rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Rulebook:
+def build_rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Rulebook:
     limit = Limit(20, SOURCE)
     return Rulebook(
         pack_id="test-pack",
@@ -128,7 +130,7 @@ def rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Rulebook:
     )
 
 
-def nomination(stage: NominationStage = NominationStage.NEW) -> Nomination:
+def build_nomination(stage: NominationStage = NominationStage.NEW) -> Nomination:
     blank = blank_nomination(f"2023.{BLOC}", UNIT, FLAG, NOW - DAY, unit_name="Ban Dân tộc", **PACK)
     returned_from = NominationStage.IN_BLOC if stage is NominationStage.RETURNED else None
     return replace(blank, stage=stage, council_id=COUNCIL, returned_from=returned_from)
@@ -136,7 +138,7 @@ def nomination(stage: NominationStage = NominationStage.NEW) -> Nomination:
 
 def proposed() -> tuple[Nomination, ...]:
     """One that lies before the bloc and may stand whatever its score."""
-    return (replace(nomination(NominationStage.IN_BLOC), award_id=MERIT),)
+    return (replace(build_nomination(NominationStage.IN_BLOC), award_id=MERIT),)
 
 
 def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -> ScoreLine:
@@ -148,7 +150,7 @@ def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -
     )
 
 
-def bloc_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
+def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
     year = BlocYear(BLOC, 2023, LEADER_UNIT, DEPUTY_UNIT, UNITS)
     blank = blank_round(year, NOW - DAY, bloc_name="Culture and Society", **PACK)
     scores = scores or tuple(map(line, UNITS))
@@ -167,7 +169,7 @@ def ballot(
     voter_role: Role = Role.UNIT_OFFICER,
     roll: tuple[Voter, ...] = (),
 ) -> Ballot:
-    chosen = rules or {item.award_id: ballot_rule() for item in slate}
+    chosen = rules or {item.award_id: build_ballot_rule() for item in slate}
     return Ballot(
         id=f"2023.{BLOC}.b1",
         owner=f"round:2023.{BLOC}",
@@ -193,7 +195,7 @@ def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()
 
 
 def member(number: int) -> Actor:
-    return someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number:02}")
+    return build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number:02}")
 
 
 def sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:

@@ -45,7 +45,7 @@ def source(text: str) -> Citation:
     return Citation(text, confirmed=True)
 
 
-def condition(measure: Measure, *any_of: str, **terms: object) -> Condition:
+def build_condition(measure: Measure, *any_of: str, **terms: object) -> Condition:
     made = Condition(measure.value, measure, source(f"Art. {measure.value}"), any_of)
     return replace(made, **terms)  # type: ignore[arg-type]
 
@@ -67,10 +67,10 @@ def badge(
 
 def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> Rulebook:
     made = tuple(GeneralRule(one, source(f"Art. {one.value}")) for one in general)
-    return replace(cases.rulebook(award), general=made)
+    return replace(cases.build_rulebook(award), general=made)
 
 
-def record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts: object) -> SubjectRecord:
+def build_record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts: object) -> SubjectRecord:
     made = SubjectRecord("p1", kind, "Hoàng Thị A", "u1", frozenset(known))
     return replace(made, **facts)  # type: ignore[arg-type]
 
@@ -92,7 +92,7 @@ def claim(**terms: object) -> Claim:
     return replace(Claim(BADGE, YEAR), **terms)  # type: ignore[arg-type]
 
 
-def verdict(
+def judge_claim(
     award: AwardRule, given: SubjectRecord, claimed: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
 ) -> Verdict:
     return judge_eligibility(given, claimed or claim(), rules(award, general))

@@ -8,11 +8,11 @@ from suyton.domain.decision.issue import record_numbered_paper, with_signing_cap
 from suyton.domain.decision.requests import DrawnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Step
-from tests.domain.cases import NOW, act, done, paper
+from tests.domain.cases import NOW, apply_request, build_act, build_document
 from tests.support.acting import act_of
 
-PREPARED_FILE, SIGNED_FILE = paper("prepared", "a"), paper("signature", "b")
-NUMBERED_FILE, SEALED_FILE = paper("numbered", "c"), paper("sealed", "d")
+PREPARED_FILE, SIGNED_FILE = build_document("prepared", "a"), build_document("signature", "b")
+NUMBERED_FILE, SEALED_FILE = build_document("numbered", "c"), build_document("sealed", "d")
 
 
 def prepared(
@@ -20,18 +20,20 @@ def prepared(
 ) -> Step[Decision]:
     """Render the paper in its signer's capacity, with its own names unless others are given."""
     request = Prepare(by)
-    done(decision, request)
+    apply_request(decision, request)
     draft = with_signing_capacity(decision, assignment, act_of(request, NOW))
-    return done(decision, Prepare(by, DrawnPaper(draft, names or decision.recipients, PREPARED_FILE)))
+    return apply_request(decision, Prepare(by, DrawnPaper(draft, names or decision.recipients, PREPARED_FILE)))
 
 
 def signed(
     ready: Decision, by: Actor, assignment: Assignment | None, file: DocumentReference | None = SIGNED_FILE
 ) -> Step[Decision]:
     """Sign under the stored assignment."""
-    return done(ready, Sign(by, file, assignment, is_looked_up=True))
+    return apply_request(ready, Sign(by, file, assignment, is_looked_up=True))
 
 
 def numbered(after: Decision, clerk: Actor) -> Decision:
     """Numbered, and the number printed on it."""
-    return record_numbered_paper(done(after, Number(clerk)).state, NUMBERED_FILE, act(SYSTEM_ACTOR)).state
+    return record_numbered_paper(
+        apply_request(after, Number(clerk)).state, NUMBERED_FILE, build_act(SYSTEM_ACTOR)
+    ).state

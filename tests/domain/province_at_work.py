@@ -70,15 +70,15 @@ from suyton.domain.sitting.requests import Cancel, Convene, Postpone, RecordPres
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from tests.domain import cases as samples
-from tests.domain.cases import AGENCY, DAY, HOUR, NOW, paper, rulebook, someone
+from tests.domain.cases import AGENCY, DAY, HOUR, NOW, build_actor, build_document, build_rulebook
 from tests.factories.act_samples import build_request
 
 S = NominationStage
 AnyList = TypeVar("AnyList", Sitting, Decision)
-DOSSIER = (paper("submission_letter"), paper("achievement_report", "b"))
-OFFICE, SECRETARY = someone(Role.STANDING_OFFICER), someone(Role.COUNCIL_SECRETARY)
-LEADER, SIGNER = someone(Role.BLOC_LEADER), someone(Role.VICE_CHAIRMAN)
-CLERK = someone(Role.RECORDS_CLERK)
+DOSSIER = (build_document("submission_letter"), build_document("achievement_report", "b"))
+OFFICE, SECRETARY = build_actor(Role.STANDING_OFFICER), build_actor(Role.COUNCIL_SECRETARY)
+LEADER, SIGNER = build_actor(Role.BLOC_LEADER), build_actor(Role.VICE_CHAIRMAN)
+CLERK = build_actor(Role.RECORDS_CLERK)
 
 
 def holder(task: Task) -> Actor:
@@ -92,9 +92,9 @@ class ProvinceAtWork:
     """The cases by their ids, and the lists that are or were over them."""
 
     cases: dict[str, Nomination]
-    rules: Rulebook = field(default_factory=rulebook)
+    rules: Rulebook = field(default_factory=build_rulebook)
     now: datetime = NOW
-    round: bloc_round.BlocRound = field(default_factory=lambda: samples.bloc_round(RoundStage.ADOPTED))
+    round: bloc_round.BlocRound = field(default_factory=lambda: samples.build_round(RoundStage.ADOPTED))
     sittings: dict[str, Sitting] = field(default_factory=dict)
     decisions: dict[str, Decision] = field(default_factory=dict)
     taken: dict[tuple[str, str], str] = field(default_factory=dict)
@@ -375,17 +375,21 @@ class ProvinceAtWork:
         decision, for_him = self._as_rendered(self.decisions[decision.id]), samples.assignment(until=None)
         self._check_change(decision)
         rendered = DrawnPaper(
-            issue.with_signing_capacity(decision, for_him, self.act(SIGNER)), decision.recipients, paper("decision")
+            issue.with_signing_capacity(decision, for_him, self.act(SIGNER)),
+            decision.recipients,
+            build_document("decision"),
         )
         decision = self._decide(decision, Prepare(SIGNER, rendered))
-        self._decide(decision, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
+        self._decide(decision, Sign(SIGNER, build_document("decision"), for_him, is_looked_up=True))
 
     def issue(self, decision: Decision) -> None:
         self._check_change(decision)
         if decision.stage is DecisionStage.SIGNED:
             decision = self._decide(decision, Number(CLERK))
-        decision = replace(decision, number=f"{self.acts}/QĐ-UBND", numbered_paper=paper("decision"))
-        self.queue_signals(of_decision.list_acts_on_issue(self._decide(decision, Issue(CLERK, paper("decision")))))
+        decision = replace(decision, number=f"{self.acts}/QĐ-UBND", numbered_paper=build_document("decision"))
+        self.queue_signals(
+            of_decision.list_acts_on_issue(self._decide(decision, Issue(CLERK, build_document("decision"))))
+        )
 
     def number(self, signed: Decision) -> None:
         self._decide(signed, Number(CLERK))
@@ -405,7 +409,7 @@ class ProvinceAtWork:
         if draft.id not in self.printed:
             self.print_draft(draft)
         prints.check_unchanged_since_print(self.printed[draft.id], prints.extract_print_content(draft))
-        today, scan = self.now.astimezone(HANOI).date(), paper("paper_original")
+        today, scan = self.now.astimezone(HANOI).date(), build_document("paper_original")
         entry = IssueOnPaper(CLERK, self.acts, today, scan=scan, assignment=assignment)
         self.queue_signals(of_decision.list_acts_on_issue(self._decide(draft, entry)))
 
@@ -520,7 +524,7 @@ class ProvinceAtWork:
         elif task.act == "place_on_decision":
             self.draft()
         elif task.act == "pass_appraisal" and case.lateness and not case.lateness.waived_by:
-            self.on(name, on_case.WaiveLateness(someone(self.rules.lateness_waived_by), "Bão lụt"))
+            self.on(name, on_case.WaiveLateness(build_actor(self.rules.lateness_waived_by), "Bão lụt"))
         else:
             self.on(name, request_for(task.act, case, holder(task)))
 

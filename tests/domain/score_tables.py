@@ -11,7 +11,7 @@ from suyton.domain.round.score_table import (
     compute_total_score,
     validate_and_fill_sheet,
 )
-from tests.domain.cases import paper
+from tests.domain.cases import build_document
 
 TABLE = ScoreTable(
     criteria=(
@@ -33,7 +33,7 @@ def sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = 
     """Build a sheet with these points, and evidence wherever it could be required."""
     reason_by_code = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (paper("evidence"),))
+        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (build_document("evidence"),))
         for code, given in points.items()
     )
 

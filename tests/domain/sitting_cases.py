@@ -5,7 +5,7 @@ from dataclasses import replace
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.procedure import SittingStage
-from tests.domain.cases import member, sitting, someone
+from tests.domain.cases import build_actor, member, sitting
 
 
 def members(count: int) -> tuple[str, ...]:
@@ -13,7 +13,7 @@ def members(count: int) -> tuple[str, ...]:
     return tuple(member(number).account_id for number in range(1, count + 1))
 
 
-SECRETARY = someone(Role.COUNCIL_SECRETARY)
+SECRETARY = build_actor(Role.COUNCIL_SECRETARY)
 CONVENED = sitting(SittingStage.CONVENED)
 VOTING = replace(sitting(SittingStage.VOTING), present=members(12))
 EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}

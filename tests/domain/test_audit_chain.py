@@ -17,7 +17,7 @@ from suyton.domain.audit import (
     find_first_broken_link,
     with_personal_data_hash,
 )
-from tests.domain.cases import HOUR, NOW, paper
+from tests.domain.cases import HOUR, NOW, build_document
 
 CHAIN = "nomination:n1"
 
@@ -36,7 +36,7 @@ def entry(number: int) -> Entry:
         stage_to="in_bloc",
         reason="Đã bổ sung",
         on_behalf_of="ban-dan-toc",
-        attachments=(paper("submission_letter"),),
+        attachments=(build_document("submission_letter"),),
         facts={"number": str(number)},
         state_sum="a" * 64,
     )

@@ -16,7 +16,7 @@ from suyton.domain.nomination.requests import Refuse
 from tests.domain import cases
 from tests.domain.authority_table import TABLES
 from tests.domain.case_types import CASE_TYPES
-from tests.domain.cases import DAY, NOW, SCOPE_OF, UNIT, someone
+from tests.domain.cases import DAY, NOW, SCOPE_OF, UNIT, build_actor
 from tests.support.rows import each_of
 
 PEOPLE = tuple(role for role in Role if role is not Role.PROCESS)
@@ -25,7 +25,7 @@ each_role_at_each_noun = each_of({f"{noun}, {role}": (noun, role) for noun in CA
 
 
 def holder(role: Role) -> Actor:
-    return SYSTEM_ACTOR if role is Role.PROCESS else someone(role)
+    return SYSTEM_ACTOR if role is Role.PROCESS else build_actor(role)
 
 
 def check_powerless(case_type: str, actor: Actor) -> None:
@@ -85,12 +85,12 @@ def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
 
 
 WITHOUT_POWER = {
-    "expired": lambda role: someone(role, since=NOW - 30 * DAY, until=NOW),
-    "not yet appointed": lambda role: someone(role, since=NOW + DAY),
-    "same role elsewhere": lambda role: someone(role, f"not-{SCOPE_OF[role]}"),
+    "expired": lambda role: build_actor(role, since=NOW - 30 * DAY, until=NOW),
+    "not yet appointed": lambda role: build_actor(role, since=NOW + DAY),
+    "same role elsewhere": lambda role: build_actor(role, f"not-{SCOPE_OF[role]}"),
     "role at no scope": lambda role: Actor("x", "X", (Appointment(role, "", NOW - DAY),)),
-    "scope of another role": lambda role: someone(role, UNIT if role in BLOC_ROLES else cases.BLOC),
-    "the year before": lambda role: someone(role, f"{SCOPE_OF[role].partition('/')[0]}/2022"),
+    "scope of another role": lambda role: build_actor(role, UNIT if role in BLOC_ROLES else cases.BLOC),
+    "the year before": lambda role: build_actor(role, f"{SCOPE_OF[role].partition('/')[0]}/2022"),
 }
 
 
@@ -143,7 +143,7 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
             Appointment(Role.BLOC_LEADER, cases.BLOC, NOW - DAY),
         ),
     )
-    scopes = nomination.build_role_scopes(cases.nomination())
+    scopes = nomination.build_role_scopes(cases.build_nomination())
     for stage, role in (
         (NominationStage.IN_BLOC, Role.BLOC_LEADER),
         (NominationStage.IN_APPRAISAL, Role.STANDING_OFFICER),
@@ -156,5 +156,5 @@ def test_an_outsider_learns_nothing_of_the_stage():
     outsider = Actor("x", "X")
     for stage in NominationStage:
         with pytest.raises(NotAuthorised) as refusal:
-            Refuse(outsider, "why").require_permission(cases.nomination(stage), NOW)
+            Refuse(outsider, "why").require_permission(cases.build_nomination(stage), NOW)
         assert "stage" not in refusal.value.facts

@@ -8,11 +8,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.calendar import HANOI, deadline_in_working_days, is_working_day, subtract_working_days
-from tests.domain.cases import rulebook
+from tests.domain.cases import build_rulebook
 
 TET = tuple(date(2024, 2, 8) + timedelta(days=n) for n in range(7))
 """Thursday 8 to Wednesday 14 February 2024."""
-RULES = rulebook(days_off=(date(2024, 1, 1), *TET, date(2024, 4, 30), date(2024, 5, 1)))
+RULES = build_rulebook(days_off=(date(2024, 1, 1), *TET, date(2024, 4, 30), date(2024, 5, 1)))
 
 
 def hanoi(year: int, month: int, day: int, hour: int = 9) -> datetime:
@@ -43,7 +43,7 @@ def test_the_day_is_the_one_in_hanoi_not_in_greenwich():
 def test_a_saturday_worked_in_exchange_counts():
     saturday = date(2024, 5, 4)
     assert not is_working_day(saturday, RULES)
-    swapped = replace(rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
+    swapped = replace(build_rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
     assert is_working_day(saturday, swapped)
     assert deadline_in_working_days(hanoi(2024, 5, 3), 1, swapped) == hanoi(2024, 5, 4, 17)
 

@@ -22,7 +22,7 @@ from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS, SignalledAct
 from suyton.domain.request import get_request_name
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
-from tests.domain.cases import act, done
+from tests.domain.cases import apply_request, build_act
 from tests.factories.act_samples import build_request, list_acts
 from tests.support.people import Anyone
 
@@ -33,7 +33,7 @@ ANYONE = Anyone("x", "Người")
 def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
     """One case for each award and route that a pack has."""
     return tuple(
-        (replace(cases.nomination(), award_id=rule.id, kind=one.kind, route=one.stations), rules)
+        (replace(cases.build_nomination(), award_id=rule.id, kind=one.kind, route=one.stations), rules)
         for rules in RulePacks.load().packs()
         for rule in rules.awards
         for one in rule.routes
@@ -61,14 +61,14 @@ REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
     for case, rules in at_every_stage():
-        assert_done_or_refused((case.award_id, case.kind, case.stage), partial(done, case, request_, rules))
+        assert_done_or_refused((case.award_id, case.kind, case.stage), partial(apply_request, case, request_, rules))
 
 
 @pytest.mark.parametrize("what", NominationAct)
 def test_what_lists_do_to_a_nomination_is_done_or_refused(what):
     facts = SIGNALLED_ACTS.get(what, SignalledAct).example
-    doing = act(SYSTEM_ACTOR, "vì")
-    for source in (f"round:{cases.nomination().round_id}", "sitting:s", "decision:d"):
+    doing = build_act(SYSTEM_ACTOR, "vì")
+    for source in (f"round:{cases.build_nomination().round_id}", "sitting:s", "decision:d"):
         body = ListAct(what, source, "k", "vì", facts=facts)
         for case, rules in at_every_stage(sitting_id="s", decision_id="d"):
             assert_done_or_refused(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
@@ -79,6 +79,6 @@ def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():
     for case, rules in letters:
         at = replace(case, stage=NominationStage.AWAITING_UNIT_DECISION)
         with pytest.raises(DomainError) as refusal:
-            done(at, PassAppraisal(cases.someone(Role.STANDING_OFFICER)), rules)
+            apply_request(at, PassAppraisal(cases.build_actor(Role.STANDING_OFFICER)), rules)
         assert refusal.value.code == "wrong_stage"
     assert letters

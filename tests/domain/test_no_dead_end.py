@@ -21,7 +21,16 @@ from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Rou
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside
-from tests.domain.cases import MERIT, OTHER_UNIT, SOURCE, UNIT, award_rule, nomination, rulebook, someone
+from tests.domain.cases import (
+    MERIT,
+    OTHER_UNIT,
+    SOURCE,
+    UNIT,
+    award_rule,
+    build_actor,
+    build_nomination,
+    build_rulebook,
+)
 from tests.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
 
 ROUTES = (
@@ -40,22 +49,24 @@ def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> Provin
     """Two units have proposed for one award by one route."""
     cut_off = CutOff(12, 1, 0, SOURCE) if late else None
     routes = (Route(CommendationKind.MERIT, route, SOURCE),)
-    rules: Rulebook = replace(rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence)
+    rules: Rulebook = replace(
+        build_rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
+    )
     in_bloc = route[0] is Station.BLOC
     cases = [
         replace(
-            nomination(),
+            build_nomination(),
             id=f"n-{unit}",
             unit_id=unit,
             award_id=MERIT,
             route=route,
-            round_id=nomination().round_id if in_bloc else "",
+            round_id=build_nomination().round_id if in_bloc else "",
         )
         for unit in (UNIT, OTHER_UNIT)
     ]
     province = ProvinceAtWork({one.id: one for one in cases}, rules)
     for one in cases:
-        province.on(one.id, on_case.Propose(someone(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
+        province.on(one.id, on_case.Propose(build_actor(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
     return province
 
 
@@ -96,7 +107,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
     @rule(which=st.sampled_from([UNIT, OTHER_UNIT]), data=st.data())
     def a_person_acts(self, which: str, data: st.DataObject) -> None:
         case = self.province.cases[f"n-{which}"]
-        people = [someone(Role.UNIT_OFFICER, which), *map(someone, AT_WORK)]
+        people = [build_actor(Role.UNIT_OFFICER, which), *map(build_actor, AT_WORK)]
         may = [(kind, who) for who in people for kind in on_case.list_available_requests(case, who, self.province.now)]
         if not may:
             return

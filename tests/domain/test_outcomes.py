@@ -21,25 +21,34 @@ from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording
-from tests.domain.cases import NOW, act, award_rule, bloc_round, decision, nomination, rulebook, sitting
+from tests.domain.cases import (
+    NOW,
+    award_rule,
+    build_act,
+    build_nomination,
+    build_round,
+    build_rulebook,
+    decision,
+    sitting,
+)
 
-ROUND = bloc_round(RoundStage.COUNTED)
+ROUND = build_round(RoundStage.COUNTED)
 SITTING = sitting(SittingStage.CONCLUDED)
-RULES = rulebook(award_rule())
+RULES = build_rulebook(award_rule())
 WORDING = Wording.load()
 S = NominationStage
-LISTED = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
+LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
 ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 
 
 def apply_only_signal(case: Nomination, signals: Iterable[AddressedAct]) -> Step[Nomination]:
     """Apply the single signal to the case, and return the result."""
     ((_, done),) = signals
-    return record_act_from_other_case(case, done, act(SYSTEM_ACTOR, done.reason), RULES)
+    return record_act_from_other_case(case, done, build_act(SYSTEM_ACTOR, done.reason), RULES)
 
 
 def of_one(result: LineResult) -> Tally:
-    line = TallyLine(nomination().id, "A", nomination().award_id, 2, 1, 0, 2, result)
+    line = TallyLine(build_nomination().id, "A", build_nomination().award_id, 2, 1, 0, 2, result)
     return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))
 
 
@@ -65,7 +74,7 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     words = round_outcomes.list_acts_on_count(ROUND, of_one(result))
-    check_named(apply_only_signal(nomination(S.IN_BALLOT), words), outcome, stage)
+    check_named(apply_only_signal(build_nomination(S.IN_BALLOT), words), outcome, stage)
 
 
 @pytest.mark.parametrize(
@@ -84,7 +93,7 @@ def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
 
 def test_carried_after_a_tie_is_no_longer_called_tied():
     carried = of_one(LineResult.CARRIED)
-    tied = replace(nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
+    tied = replace(build_nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
     assert apply_only_signal(tied, round_outcomes.list_acts_on_count(ROUND, carried)).state.outcome == ""
     tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
     assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(SITTING, carried)).state.outcome == ""
@@ -92,22 +101,22 @@ def test_carried_after_a_tie_is_no_longer_called_tied():
 
 def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
     words = round_outcomes.list_acts_on_ballot_opening(
-        replace(ROUND, slate=(), excluded=(nomination().id,)), [nomination(S.IN_BLOC)]
+        replace(ROUND, slate=(), excluded=(build_nomination().id,)), [build_nomination(S.IN_BLOC)]
     )
-    check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
+    check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
 def test_who_is_held_when_the_bloc_reports_is_notified():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
-    held = replace(nomination(S.IN_BLOC), holds=(hold,))
+    held = replace(build_nomination(S.IN_BLOC), holds=(hold,))
     words = round_outcomes.list_acts_on_report(ROUND, [held])
     check_named(apply_only_signal(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
-    words = round_outcomes.list_acts_on_report(ROUND, [nomination(S.IN_BLOC)])
-    check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
+    words = round_outcomes.list_acts_on_report(ROUND, [build_nomination(S.IN_BLOC)])
+    check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize(
-    "winner", [nomination(S.IN_BLOC), replace(nomination(S.RETURNED), returned_from=S.IN_APPRAISAL)]
+    "winner", [build_nomination(S.IN_BLOC), replace(build_nomination(S.RETURNED), returned_from=S.IN_APPRAISAL)]
 )
 def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
     """It may have missed the count's signals, or be in appraisal while the bloc reports a fresh ballot."""
@@ -116,7 +125,7 @@ def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
 
 
 def test_a_loser_that_missed_the_count_ends_with_its_result():
-    counted, loser = replace(ROUND, tally=of_one(LineResult.OVER_QUOTA)), nomination(S.IN_BLOC)
+    counted, loser = replace(ROUND, tally=of_one(LineResult.OVER_QUOTA)), build_nomination(S.IN_BLOC)
     signals = round_outcomes.list_acts_on_report(counted, [loser])
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 
@@ -151,20 +160,20 @@ def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, 
 @pytest.mark.parametrize("remark", ["", "  ", "Trình nhầm"])
 def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(remark):
     draft = decision(DecisionStage.IN_SIGNING)
-    case = replace(nomination(S.IN_SIGNING), decision_id=draft.id)
+    case = replace(build_nomination(S.IN_SIGNING), decision_id=draft.id)
     named = replace(draft.recipients[0], nomination_id=case.id)
     back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)
     step = apply_only_signal(case, decision_outcomes.list_acts_on_send_back(back))
     assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)
 
 
-@pytest.mark.parametrize(("excluded", "expected"), [((nomination().id,), ["not_acclaim"]), ((), [])])
+@pytest.mark.parametrize(("excluded", "expected"), [((build_nomination().id,), ["not_acclaim"]), ((), [])])
 def test_an_opening_ends_only_those_whom_it_has_excluded(excluded, expected):
     voting = replace(ROUND, stage=RoundStage.BALLOTING, slate=(), excluded=excluded)
-    acts = round_outcomes.list_acts_on_ballot_opening(voting, [nomination(S.IN_BLOC)])
+    acts = round_outcomes.list_acts_on_ballot_opening(voting, [build_nomination(S.IN_BLOC)])
     assert [sent.act for _, sent in acts] == expected
 
 
 def test_a_report_ends_a_nomination_that_has_yet_to_hear_that_its_ballot_was_undone():
-    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=None), [nomination(S.IN_BALLOT)])
+    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=None), [build_nomination(S.IN_BALLOT)])
     assert sent.act == "not_acclaim"

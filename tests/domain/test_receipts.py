@@ -9,7 +9,7 @@ from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
-from tests.adapters.persistence.samples import LONG_AGO, NOW, later, officer, someone
+from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_actor, build_officer
 
 
 def cast(voter: str, by: str, role: Role) -> SealedEntry:
@@ -33,24 +33,24 @@ def test_a_receipt_has_the_ballot_voter_time_audit_position_and_paper_hash():
 @pytest.mark.parametrize(
     ("who", "sealed", "sees"),
     [
-        (officer("so-y-te"), OF_UNIT, True),
-        (someone("binh", (Role.UNIT_OFFICER, "so-y-te")), OF_UNIT, True),
-        (officer("so-van-hoa"), OF_UNIT, False),
+        (build_officer("so-y-te"), OF_UNIT, True),
+        (build_actor("binh", (Role.UNIT_OFFICER, "so-y-te")), OF_UNIT, True),
+        (build_officer("so-van-hoa"), OF_UNIT, False),
         (FORMER, OF_UNIT, False),
         # An account that happens to bear the unit's id speaks for nobody by that.
-        (someone("so-y-te"), OF_UNIT, False),
-        (someone("leader", (Role.BLOC_LEADER, "vhxh")), OF_UNIT, False),
-        (someone("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, True),
-        (someone("uv-1"), OF_MEMBER, True),
-        (someone("uv-2", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, False),
-        (someone("x", (Role.UNIT_OFFICER, "uv-1")), OF_MEMBER, False),
-        (someone("y", (Role.AUDITOR, "bac-kan")), OF_MEMBER, False),
+        (build_actor("so-y-te"), OF_UNIT, False),
+        (build_actor("leader", (Role.BLOC_LEADER, "vhxh")), OF_UNIT, False),
+        (build_actor("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, True),
+        (build_actor("uv-1"), OF_MEMBER, True),
+        (build_actor("uv-2", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, False),
+        (build_actor("x", (Role.UNIT_OFFICER, "uv-1")), OF_MEMBER, False),
+        (build_actor("y", (Role.AUDITOR, "bac-kan")), OF_MEMBER, False),
     ],
 )
 def test_a_receipt_is_shown_to_its_voter_alone(who, sealed, sees):
-    assert bool(list_own_ballot_receipts([sealed], who, later(hours=1))) is sees
+    assert bool(list_own_ballot_receipts([sealed], who, add_to_now(hours=1))) is sees
 
 
 def test_other_entries_of_a_ballot_are_no_receipts():
     other = replace(OF_UNIT, entry=replace(OF_UNIT.entry, tag="process:ballot:closed"))
-    assert list_own_ballot_receipts([other], officer("so-y-te"), NOW) == ()
+    assert list_own_ballot_receipts([other], build_officer("so-y-te"), NOW) == ()

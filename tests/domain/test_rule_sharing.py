@@ -10,7 +10,7 @@ from suyton.domain.errors import MixedRules
 from suyton.domain.rules import sharing
 from suyton.domain.rules.sharing import CaseRules
 from suyton.domain.rules.terms import Citation, Limit, Prize, Ratio, StandIns, SubjectKind
-from tests.domain.cases import FLAG, MERIT, SOURCE, award_rule, ballot_rule, rulebook
+from tests.domain.cases import FLAG, MERIT, SOURCE, award_rule, build_ballot_rule, build_rulebook
 
 PERSON, TEAM = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
 OTHER_SOURCE = Citation("another article", confirmed=False)
@@ -20,7 +20,7 @@ def list_prizes(person, team, source=SOURCE):
     return Prize(PERSON, Decimal(person), source), Prize(TEAM, Decimal(team), source)
 
 
-OLD = rulebook(award_rule(FLAG), replace(award_rule(MERIT), prizes=list_prizes(1, 2)))
+OLD = build_rulebook(award_rule(FLAG), replace(award_rule(MERIT), prizes=list_prizes(1, 2)))
 
 
 def correct_pack(award_id=MERIT, general=None, **changes):
@@ -31,8 +31,8 @@ def correct_pack(award_id=MERIT, general=None, **changes):
 def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
     new = correct_pack(
         general={"signing_limit_working_days": Limit(3, SOURCE)},
-        council_ballot=replace(ballot_rule(), citation=OTHER_SOURCE),
-        bloc_ballot=ballot_rule(quota=2),
+        council_ballot=replace(build_ballot_rule(), citation=OTHER_SOURCE),
+        bloc_ballot=build_ballot_rule(quota=2),
         dossier=(),
         prizes=list_prizes(1, 2, OTHER_SOURCE),
     )
@@ -43,7 +43,12 @@ def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
 @pytest.mark.parametrize(
     ("new", "check", "rule", "award_id"),
     [
-        (correct_pack(council_ballot=ballot_rule(Ratio(4, 5))), sharing.check_can_share_sitting, "threshold", MERIT),
+        (
+            correct_pack(council_ballot=build_ballot_rule(Ratio(4, 5))),
+            sharing.check_can_share_sitting,
+            "threshold",
+            MERIT,
+        ),
         (correct_pack(general={"stand_ins": StandIns.ALLOWED}), sharing.check_can_share_sitting, "stand_ins", ""),
         (correct_pack(prizes=list_prizes(1, 3)), sharing.check_can_share_decision, "prize", MERIT),
         (correct_pack(signed_for_by=(Role.CHAIRMAN,)), sharing.check_can_share_decision, "signed_for_by", MERIT),
@@ -59,7 +64,7 @@ def test_the_refusal_names_the_rule_that_differs(new, check, rule, award_id):
 
 
 def test_a_sitting_votes_on_each_award_by_the_rules_of_its_own_cases():
-    new = correct_pack(council_ballot=ballot_rule(Ratio(4, 5)))
+    new = correct_pack(council_ballot=build_ballot_rule(Ratio(4, 5)))
     cases = [CaseRules(OLD, FLAG), CaseRules(new, MERIT)]
     sharing.check_can_share_sitting(cases)
     assert sharing.build_sitting_rulebook(cases).award(MERIT).council_ballot.threshold == Ratio(4, 5)
@@ -73,7 +78,7 @@ def test_a_decision_pays_each_kind_of_nominee_by_the_rules_of_its_own_cases():
 
 
 def test_a_case_that_is_refused_fixes_no_rule_for_later_ones():
-    stricter = correct_pack(council_ballot=ballot_rule(Ratio(4, 5)))
+    stricter = correct_pack(council_ballot=build_ballot_rule(Ratio(4, 5)))
     odd = CaseRules(replace(stricter, stand_ins=StandIns.ALLOWED), MERIT)
     refusals = sharing.list_sitting_refusals([CaseRules(OLD, FLAG), odd, CaseRules(OLD, MERIT)])
     assert [bool(one) for one in refusals] == [False, True, False]
@@ -81,5 +86,5 @@ def test_a_case_that_is_refused_fixes_no_rule_for_later_ones():
 
 def test_equal_shares_part_no_cases_however_they_are_written():
     shares = Ratio(9, 10), Ratio(18, 20), Ratio(9, 10, more_than=True)
-    cases = [CaseRules(correct_pack(council_ballot=ballot_rule(one)), MERIT) for one in shares]
+    cases = [CaseRules(correct_pack(council_ballot=build_ballot_rule(one)), MERIT) for one in shares]
     assert [one is None for one in sharing.list_sitting_refusals(cases)] == [True, True, False]

@@ -14,9 +14,9 @@ from suyton.domain.signals import LIST_SIGNALS
 from tests.domain import cases
 from tests.domain.authority_table import FINAL_ACTS
 from tests.domain.case_types import CASE_TYPES
-from tests.domain.cases import NOW, someone
+from tests.domain.cases import NOW, build_actor
 from tests.factories.act_samples import UNDOABLE_NOUNS
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 
 @pytest.mark.parametrize("noun", UNDOABLE_NOUNS)
@@ -29,8 +29,8 @@ def test_every_act_of_a_person_has_a_way_back(noun):
 
 
 def test_an_act_that_came_in_between_is_not_undone_too():
-    officer, rulebook = someone(Role.STANDING_OFFICER), rule_packs().packs()[-1]
-    before = replace(cases.nomination(), stage=NominationStage.IN_APPRAISAL)
+    officer, rulebook = build_actor(Role.STANDING_OFFICER), load_rule_packs().packs()[-1]
+    before = replace(cases.build_nomination(), stage=NominationStage.IN_APPRAISAL)
     returned = apply_nomination_act(before, NominationAct.RETURN, Act("k1", officer, NOW, "Thiếu giấy tờ")).state
     request = TakeBack(officer, before=before)
     undoing = Act("k2", officer, NOW)

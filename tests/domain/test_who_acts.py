@@ -16,7 +16,19 @@ from suyton.domain.units import blocs, changes
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory, derive_merged_unit_roles
 from suyton.domain.units.parents import derive_child_unit_roles
 from tests.domain.ballot.test_paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
-from tests.domain.cases import BODY, DAY, NOW, OTHER_UNIT, UNIT, act, assignment, bloc_round, done, paper, someone
+from tests.domain.cases import (
+    BODY,
+    DAY,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    apply_request,
+    assignment,
+    build_act,
+    build_actor,
+    build_document,
+    build_round,
+)
 
 SCOPES = changes.build_role_scopes(BODY)
 TODAY = NOW.date()
@@ -26,12 +38,12 @@ def substitute_for(absent, account_id="substitute"):
     return Actor(account_id, "", tuple(replace(one, in_place_of=absent.account_id) for one in absent.appointments))
 
 
-def also(actor, other):
+def add_roles_of(actor, other):
     return replace(actor, appointments=(*actor.appointments, *other.appointments))
 
 
 def officer(unit_id):
-    return someone(Role.UNIT_OFFICER, unit_id)
+    return build_actor(Role.UNIT_OFFICER, unit_id)
 
 
 def refusal(function, *arguments):
@@ -41,13 +53,13 @@ def refusal(function, *arguments):
 
 
 def enter(actor):
-    return done(CONVENED, replace(ENTRY, actor=actor)).state
+    return apply_request(CONVENED, replace(ENTRY, actor=actor)).state
 
 
 def confirm(entered, actor):
     request = ConfirmPaperCount(actor, entered.paper_counts[0].ballot_id)
     request.check_before_accepting(entered, NOW)
-    return done(entered, request)
+    return apply_request(entered, request)
 
 
 @pytest.mark.parametrize(
@@ -67,11 +79,11 @@ def test_a_substitute_does_not_make_two_people_of_one(first, second):
 def test_a_confirmation_that_an_earlier_version_accepted_still_replays():
     entered = enter(SECRETARY)
     request = ConfirmPaperCount(substitute_for(SECRETARY), entered.paper_counts[0].ballot_id)
-    assert done(entered, request).state.paper_counts[0].confirmed_by == "substitute"
+    assert apply_request(entered, request).state.paper_counts[0].confirmed_by == "substitute"
 
 
 def test_a_substitute_with_a_role_of_their_own_is_a_second_person():
-    both = also(OFFICE, substitute_for(SECRETARY))
+    both = add_roles_of(OFFICE, substitute_for(SECRETARY))
     assert "in_place_of" not in confirm(enter(SECRETARY), both).entry.facts
     assert confirm(enter(both), SECRETARY).state.paper_counts[0].confirmed_by == SECRETARY.account_id
 
@@ -83,14 +95,14 @@ def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(secon
         return {task.role for task in list_confirmation_tasks(counts, "", build_role_scopes(CONVENED), "")}
 
     assert list_asked(SECRETARY) == {Role.STANDING_OFFICER}
-    assert list_asked(also(OFFICE, second_role)) == {Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY}
+    assert list_asked(add_roles_of(OFFICE, second_role)) == {Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY}
 
 
 def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority():
     seat = RecordStandIn(substitute_for(SECRETARY), CONVENED.voting[1].account_id, SECRETARY.account_id, "1", TODAY)
     assert refusal(seat.check_before_accepting, CONVENED, NOW) == "own_substitute"
-    signer = also(someone(Role.VICE_CHAIRMAN), OFFICE)
-    signed, by = PaperAssignment("1", TODAY - 60 * DAY, paper("x")), act(substitute_for(signer))
+    signer = add_roles_of(build_actor(Role.VICE_CHAIRMAN), OFFICE)
+    signed, by = PaperAssignment("1", TODAY - 60 * DAY, build_document("x")), build_act(substitute_for(signer))
     assert refusal(record_paper_assignment, assignment(), signed, BODY, by, signer, ()) == "own_assignment"
 
 
@@ -104,13 +116,13 @@ def merge(units, unit_id, successor_id, day=TODAY):
     return UnitHistories({**units.by_id, unit_id: ended})
 
 
-def derive(actor, units):
+def add_inherited_roles(actor, units):
     held = (*actor.appointments, *derive_merged_unit_roles(actor.appointments, units))
     return replace(actor, appointments=(*held, *derive_child_unit_roles(held, units)))
 
 
 def list_units(unit_id, units, at=NOW):
-    return set(derive(officer(unit_id), units).scopes(Role.UNIT_OFFICER, at))
+    return set(add_inherited_roles(officer(unit_id), units).scopes(Role.UNIT_OFFICER, at))
 
 
 def test_from_its_merger_a_unit_and_those_under_it_pass_to_the_successors_parent():
@@ -131,7 +143,7 @@ def test_a_parent_keeps_a_unit_that_is_merged_within_it_and_may_be_merged_into_i
 @pytest.mark.parametrize("is_substitute", [False, True])
 def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(own_unit, is_substitute):
     units, held = build_units(mid="top"), officer(own_unit)
-    by = act(derive(also(OFFICE, substitute_for(held) if is_substitute else held), units))
+    by = build_act(add_inherited_roles(add_roles_of(OFFICE, substitute_for(held) if is_substitute else held), units))
     ending = UnitEnding(TODAY + 9 * DAY, "1", "mid")
     assert refusal(changes.merge_unit, units, "other", ending, BODY, by) == "own_unit_gains"
     assert refusal(changes.set_unit_parent, units, "other", "mid", SCOPES, by) == "own_unit_gains"
@@ -140,28 +152,28 @@ def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(ow
 
 def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
     units = build_units(mid="top", low="mid")
-    by = act(derive(also(OFFICE, officer("top")), units))
+    by = build_act(add_inherited_roles(add_roles_of(OFFICE, officer("top")), units))
     assert changes.set_unit_parent(units, "low", "top", SCOPES, by).state.parent_id == "top"
 
 
 def test_nobody_makes_their_own_unit_a_blocs_leader():
     year, stage = BlocYear("b", 2024, "top", "mid", ("top", "mid", "low")), blocs.BlocYearStage.PLANNED
-    actor = also(OFFICE, officer("top"))
+    actor = add_roles_of(OFFICE, officer("top"))
     name_leaders = blocs.set_bloc_leaders_and_members
-    assert refusal(name_leaders, year, build_units(), stage, SCOPES, act(actor)) == "own_unit_gains"
-    leading = also(actor, someone(Role.BLOC_LEADER, "b/2024"))
-    assert name_leaders(year, build_units(), stage, SCOPES, act(leading)).state == year
+    assert refusal(name_leaders, year, build_units(), stage, SCOPES, build_act(actor)) == "own_unit_gains"
+    leading = add_roles_of(actor, build_actor(Role.BLOC_LEADER, "b/2024"))
+    assert name_leaders(year, build_units(), stage, SCOPES, build_act(leading)).state == year
 
 
 def test_nobody_checks_the_score_of_a_unit_for_which_they_act():
     def check(actor):
         request = CrossCheckScore(actor, UNIT, OTHER_UNIT, 100)
-        return request.check_before_accepting(bloc_round(RoundStage.SCORING), NOW)
+        return request.check_before_accepting(build_round(RoundStage.SCORING), NOW)
 
     def inherit(parent_id, *unit_ids):
         held = (Appointment(Role.UNIT_OFFICER, one, NOW, inherited_from=parent_id) for one in unit_ids)
-        return also(officer(parent_id), Actor("", "", tuple(held)))
+        return add_roles_of(officer(parent_id), Actor("", "", tuple(held)))
 
-    assert refusal(check, also(officer(UNIT), substitute_for(officer(OTHER_UNIT)))) == "own_score"
+    assert refusal(check, add_roles_of(officer(UNIT), substitute_for(officer(OTHER_UNIT)))) == "own_score"
     assert refusal(check, inherit("outside", UNIT, OTHER_UNIT)) == "own_score"
     assert check(inherit(OTHER_UNIT, UNIT)) is None, "a parent in the round checks its child like any other member"

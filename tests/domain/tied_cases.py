@@ -7,7 +7,7 @@ from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio, TieRule
-from tests.domain.cases import MERIT, ballot, ballot_rule, candidate, tally_of
+from tests.domain.cases import MERIT, ballot, build_ballot_rule, candidate, tally_of
 
 ELECTORATE = 10
 SLATE = tuple(candidate(name, MERIT) for name in "abcd")
@@ -15,7 +15,7 @@ A, B, C, D = (item.nomination_id for item in SLATE)
 
 
 def rule_of(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
-    rule = ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(1, 2), quota=2, tie=tie)
+    rule = build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(1, 2), quota=2, tie=tie)
     return replace(rule, second_ballots=times)
 
 

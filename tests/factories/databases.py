@@ -32,7 +32,7 @@ def open_test_database(home: Path, url: str = "") -> Database:
     )
 
 
-def settle(database: Database, province_file: Path = province.BAC_KAN) -> None:
+def set_up_province(database: Database, province_file: Path = province.BAC_KAN) -> None:
     """Migrate an empty database and load a province into it; on SQLite, copy one that was prepared once."""
     if database.engine.dialect.name != "sqlite":
         database.migrate()

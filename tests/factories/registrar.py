@@ -43,7 +43,7 @@ from suyton.domain.sitting.sitting import record_sitting_tally
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
 from tests.factories.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
-from tests.factories.databases import drop_messages, settle
+from tests.factories.databases import drop_messages, set_up_province
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
@@ -79,7 +79,7 @@ class Registrar:
         if not is_schema_current(database.engine):
             database.migrate()
         if not database.records.list_provinces():
-            settle(database)
+            set_up_province(database)
         return cls(database, RulePacks.load().select_rulebook_for_year(2023), datetime.now(UTC))
 
     def actor(self, login: str) -> Actor:

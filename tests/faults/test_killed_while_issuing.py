@@ -15,7 +15,7 @@ from suyton.adapters.temporal.connection import connect
 from suyton.client import Json
 from suyton.demo.site import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.fixtures.province import PASSWORD, rule_packs
+from tests.fixtures.province import PASSWORD, load_rule_packs
 from tests.support.case_driver import store_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office
@@ -59,7 +59,7 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
 async def connect_office(machine: Machine, database: Database) -> Office:
     """Return a helper that takes cases to their draft, on the machine's own Temporal."""
     client = await connect(machine.temporal_address)
-    rulebook = rule_packs().select_rulebook_for_year(2023)
+    rulebook = load_rule_packs().select_rulebook_for_year(2023)
     return Office(
         client,
         WorkflowEnvironment.from_client(client),

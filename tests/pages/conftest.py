@@ -9,7 +9,7 @@ from fastapi import FastAPI
 
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import served
-from tests.pages.filling import copied, filled
+from tests.pages.filling import copy_province, create_populated_province
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, visit
 from tests.support.papers.paper_sources import rendered_papers
@@ -20,8 +20,8 @@ def template_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, R
     """The folder of a province that is filled once, to be copied from."""
     folder = tmp_path_factory.mktemp("filled") / "province"
     folder.mkdir()
-    with filled(folder) as there:
-        return folder, there
+    with create_populated_province(folder) as registrar:
+        return folder, registrar
 
 
 @pytest.fixture(scope="module")
@@ -29,14 +29,14 @@ def populated(
     template_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Registrar]:
     """A filled province for the tests of one file: what they change, no other file meets."""
-    with copied(*template_province, tmp_path_factory.mktemp("populated") / "province") as there:
-        yield there
+    with copy_province(*template_province, tmp_path_factory.mktemp("populated") / "province") as registrar:
+        yield registrar
 
 
 @pytest.fixture
-def there(template_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
+def registrar(template_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
     """A filled province of one test's own."""
-    with copied(*template_province, tmp_path / "province") as own:
+    with copy_province(*template_province, tmp_path / "province") as own:
         yield own
 
 

@@ -12,17 +12,17 @@ from tests.factories.registrar import Registrar
 
 
 @contextmanager
-def filled(folder: Path, url: str = "") -> Iterator[Registrar]:
+def create_populated_province(folder: Path, url: str = "") -> Iterator[Registrar]:
     """Populate a province in a database of its own."""
     with open_test_database(folder, url) as database:
         yield populate(database)
 
 
 @contextmanager
-def copied(folder: Path, there: Registrar, to: Path) -> Iterator[Registrar]:
+def copy_province(folder: Path, registrar: Registrar, to: Path) -> Iterator[Registrar]:
     """The same province once more, from the folder of one that was filled and closed."""
     copytree(folder, to)
     with open_test_database(to) as database:
-        again = copy(there)  # it goes on counting its acts where the first one stopped
+        again = copy(registrar)  # it goes on counting its acts where the first one stopped
         again.database = database
         yield again

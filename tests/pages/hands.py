@@ -16,14 +16,14 @@ PATIENCE_SECONDS = 40
 """How long a page is asked again for what another workflow has still to do."""
 
 
-def in_days(days: float) -> str:
+def format_days_ahead(days: float) -> str:
     """A moment from now as a ``datetime-local`` field takes it, in Vietnam time."""
     return (datetime.now(UTC) + timedelta(days=days)).astimezone(HANOI).strftime("%Y-%m-%dT%H:%M")
 
 
 def pdf(name: str) -> FilePayload:
     """A small file to attach."""
-    return {"name": name, "mimeType": "application/pdf", "buffer": plain_papers.pdf(name)}
+    return {"name": name, "mimeType": "application/pdf", "buffer": plain_papers.build_plain_pdf(name)}
 
 
 class Hand:
@@ -110,7 +110,7 @@ class Hand:
 
 
 @asynccontextmanager
-async def hand(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
+async def open_browser_as(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
     """A person who has signed in through the form."""
     async with window(browser, site, script=script) as page:
         await page.goto("/sign-in")

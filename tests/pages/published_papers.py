@@ -21,22 +21,22 @@ class OnTheList:
     unknown_code: str = "7K3M9QXT24NZ"
 
 
-def published(there: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
+def published(registrar: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
-    records = there.database.records
+    records = registrar.database.records
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
-    standing = there.issued(records.get_decision("d-1"), paper)
-    there.sealed(replace(records.get_decision("d-8"), code="7K3M9QXT24N8"))
-    return OnTheList(standing, records.get_decision("d-0"), _cancelled(there))
+    standing = registrar.issued(records.get_decision("d-1"), paper)
+    registrar.sealed(replace(records.get_decision("d-8"), code="7K3M9QXT24N8"))
+    return OnTheList(standing, records.get_decision("d-0"), _cancelled(registrar))
 
 
-def _cancelled(there: Registrar) -> Decision:
+def _cancelled(registrar: Registrar) -> Decision:
     """Granted to one, and taken back by a later decision."""
-    waiting = there.database.records.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
+    waiting = registrar.database.records.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
     ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)
-    listed = there.process(waiting, *ways, sitting_id="s-0")
-    granted = there.issued(there.decision("d-2", (listed,)))
-    cancelling = there.changing(
+    listed = registrar.process(waiting, *ways, sitting_id="s-0")
+    granted = registrar.issued(registrar.decision("d-2", (listed,)))
+    cancelling = registrar.changing(
         "d-9",
         granted.id,
         (listed,),
@@ -46,5 +46,5 @@ def _cancelled(there: Registrar) -> Decision:
         explanation="Kết luận thanh tra",
         code="7K3M9QXT24N9",
     )
-    there.issued(cancelling)
+    registrar.issued(cancelling)
     return granted

@@ -11,7 +11,7 @@ import pytest
 from playwright.async_api import Browser, expect
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.pages.hands import hand, in_days
+from tests.pages.hands import format_days_ahead, open_browser_as
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_chromium
 
@@ -40,14 +40,14 @@ async def test_a_unit_wins_the_flag_by_hand_from_proposal_to_decision(browser, w
 
 
 async def open_round(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
-        await leader.do("open_round", {"year": "2024", "scores_due_at": in_days(5)})
+        await leader.do("open_round", {"year": "2024", "scores_due_at": format_days_ahead(5)})
         await leader.assert_sees("Mở kỳ xét thi đua.", "Đang chấm điểm")
 
 
 async def propose(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "thanh-tra") as unit:
+    async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.follow("Đề nghị khen thưởng")
         await unit.page.get_by_role("button", name="Cờ thi đua").click()
@@ -68,17 +68,17 @@ async def propose(browser: Browser, site: str) -> None:
 
 async def score(browser: Browser, site: str) -> None:
     for login, points in UNITS.items():
-        async with hand(browser, site, login) as unit:
+        async with open_browser_as(browser, site, login) as unit:
             assert "Tự chấm điểm" in await unit.tasks()
             await unit.follow("Tự chấm điểm")
             await unit.do("submit_self_score", {"unit_id": login, "score": points})
-    async with hand(browser, site, "so-tu-phap") as checker:
+    async with open_browser_as(browser, site, "so-tu-phap") as checker:
         await checker.open(f"/rounds/{ROUND}")
         checked = {"unit_id": "thanh-tra", "by_unit_id": "so-tu-phap", "score": "98"}
         await checker.do("cross_check_score", checked | {"reason": "Một báo cáo chậm"})
         await checker.open(f"/rounds/{ROUND}/scores")
         await checker.assert_sees("Một báo cáo chậm")
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/tasks")
         await leader.follow("Chốt điểm")
         await leader.send(leader.page.locator("main form"), {"remark": "Hội nghị nhất trí"})
@@ -86,15 +86,15 @@ async def score(browser: Browser, site: str) -> None:
 
 
 async def vote_in_the_bloc(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open(f"/rounds/{ROUND}")
         team = {"place": "Hội trường tầng 2", "tellers": "Nguyễn Văn Đếm\n\nTrần Thị Ghi"}
-        await leader.do("open_ballot", {"closes_at": in_days(2)} | team)
+        await leader.do("open_ballot", {"closes_at": format_days_ahead(2)} | team)
         await leader.assert_sees("Đến cuộc bỏ phiếu")
         await leader.open(f"/rounds/{ROUND}/ballots")
         await leader.assert_sees("Hội trường tầng 2", "Nguyễn Văn Đếm, Trần Thị Ghi")
     for login in UNITS:
-        async with hand(browser, site, login) as voter:
+        async with open_browser_as(browser, site, login) as voter:
             await voter.assert_sees("Bỏ phiếu")
             await voter.follow("Bỏ phiếu")
             assert "có thể để lộ ai chọn gì" in await voter.text()
@@ -103,7 +103,7 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
 
 
 async def report(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open(f"/rounds/{ROUND}/ballots")
         await leader.assert_sees("Đã kiểm phiếu", "Đạt")
         await leader.open(f"/rounds/{ROUND}")
@@ -113,7 +113,7 @@ async def report(browser: Browser, site: str) -> None:
 
 
 async def appraise(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.assert_sees("Thẩm định hồ sơ")
         await officer.open(f"/nominations/{FLAG}")
         await officer.do("pass_appraisal", {"remark": "Hồ sơ đầy đủ"})
@@ -123,11 +123,11 @@ async def appraise(browser: Browser, site: str) -> None:
 
 async def convene(browser: Browser, site: str) -> str:
     """Convene the sitting, and return its URL."""
-    async with hand(browser, site, "thu-ky") as secretary:
+    async with open_browser_as(browser, site, "thu-ky") as secretary:
         await secretary.open("/sittings")
         await secretary.follow("Triệu tập phiên họp")
         form = secretary.page.locator("main form")
-        await secretary.send(form, {"meets_at": in_days(0.01), "nomination_id": FLAG})
+        await secretary.send(form, {"meets_at": format_days_ahead(0.01), "nomination_id": FLAG})
         url = secretary.page.url.removeprefix(site)
         await secretary.open(f"/nominations/{FLAG}")
         await secretary.assert_sees("Hội đồng đang xét")
@@ -146,18 +146,18 @@ async def convene(browser: Browser, site: str) -> str:
 
 async def decide_in_council(browser: Browser, site: str, sitting: str) -> None:
     ballot = f"/ballots/{sitting.removeprefix('/sittings/')}.b1"
-    async with hand(browser, site, ABSENT[0]) as absent:
+    async with open_browser_as(browser, site, ABSENT[0]) as absent:
         await absent.assert_sees("Cho ý kiến")
         await absent.open(f"{sitting}/opinion")
         await absent.cast(YES | {"remark": "Nhất trí"}, "give_opinion")
         await absent.assert_sees("Đã gửi ý kiến")  # what it says is read with the count
-    async with hand(browser, site, PRESENT[0]) as chair:
+    async with open_browser_as(browser, site, PRESENT[0]) as chair:
         await chair.assert_sees("Bỏ phiếu")
         await chair.open(ballot)
         await chair.cast(YES)
     await send_alike(site, PRESENT[1:], ballot, "cast")
     await send_alike(site, ABSENT[1:], f"{sitting}/opinion", "give_opinion")
-    async with hand(browser, site, "thu-ky") as secretary:
+    async with open_browser_as(browser, site, "thu-ky") as secretary:
         await secretary.open(sitting)
         await secretary.assert_sees("Đã kết thúc", "Tổng số thành viên: 15", "Đề nghị khen thưởng 1/1")
         await secretary.open(f"{sitting}/minutes")
@@ -175,19 +175,19 @@ async def send_alike(site: str, logins: Sequence[str], url: str, act: str) -> No
 
 
 async def draft_and_sign(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.assert_sees("Dự thảo quyết định")
         await officer.open("/decisions/new?award_id=provincial_emulation_flag")
         form = officer.page.locator("main form")
         await officer.send(form, {"signer_id": "pho-chu-tich"})
         await officer.assert_sees("Đang trình ký")
-    async with hand(browser, site, "pho-chu-tich") as signer:
+    async with open_browser_as(browser, site, "pho-chu-tich") as signer:
         await signer.assert_sees("1 quyết định chờ ký")
         await signer.follow("Đọc và ký")
         await signer.follow("Dùng công cụ ký khác")
         await signer.do("sign", {"secret": KEY_PASSWORD})
         await signer.assert_sees("Đã ký, chờ văn thư")
-    async with hand(browser, site, "van-thu") as clerk:
+    async with open_browser_as(browser, site, "van-thu") as clerk:
         await clerk.assert_sees("1 quyết định chờ đóng dấu")
         await clerk.follow("Đóng dấu và ban hành")
         await clerk.follow("Dùng công cụ ký khác")
@@ -196,7 +196,7 @@ async def draft_and_sign(browser: Browser, site: str) -> None:
 
 
 async def check_unit_sees_award(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "thanh-tra") as unit:
+    async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"/nominations/{FLAG}")
         await unit.assert_sees("Đã có quyết định khen thưởng", "/QĐ-UBND")
         await unit.open(f"/nominations/{FLAG}/history")

@@ -16,15 +16,15 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
 from tests.fixtures.browser import window
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import pdf
 from tests.pages.signing_in import enter
-from tests.pages.test_every_eye import VIOLATIONS
+from tests.pages.test_accessibility import VIOLATIONS
 from tests.pages.test_main_tasks import YEAR, calling
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 pytestmark = [needs_chromium, pytest.mark.timeout(300)]
 
@@ -35,7 +35,10 @@ MAIN_BUTTON = "main :is(a.button, button).main:visible"
 
 @pytest.fixture(scope="module")
 async def site(tmp_path_factory):
-    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("roles")) as service:
+    async with (
+        running_dev_server() as temporal,
+        run_service(temporal.client, tmp_path_factory.mktemp("roles")) as service,
+    ):
         yield service
 
 
@@ -151,4 +154,4 @@ async def choose_time_later_today():
 
 
 async def wait_for_stage(site, case, stage):
-    await until(lambda: site.database.records.get_nomination(case).stage is stage)
+    await wait_until(lambda: site.database.records.get_nomination(case).stage is stage)

@@ -28,11 +28,11 @@ from suyton.domain.request import Request, get_request_name
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.requests import GiveOpinion
 from suyton.domain.sitting.state import Sitting
-from tests.api.callers import API, Json, fresh_key
+from tests.api.callers import API, Json, make_unique_key
 from tests.factories.act_samples import PATH_VALUES, WORKFLOW_NOUNS, list_acts, prepare_case
 from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
-from tests.pages.filling import filled
+from tests.pages.filling import create_populated_province
 from tests.pages.form_requests import FORMS
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
@@ -78,14 +78,14 @@ def populated(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
         database = nullcontext("")
     else:
         database = new_postgres_database(request.getfixturevalue("postgres_server"))
-    with database as url, filled(tmp_path_factory.mktemp("worst"), url) as there:
-        yield there
+    with database as url, create_populated_province(tmp_path_factory.mktemp("worst"), url) as registrar:
+        yield registrar
 
 
-def put(there: Registrar, case: Any) -> Any:
+def put(registrar: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
-    now = getattr(there.database.records, "get_" + case.chain.partition(":")[0])(case.id)
-    return there.overwrite(replace(case, revision=now.revision + 1), fresh_key(), now.stage)
+    now = getattr(registrar.database.records, "get_" + case.chain.partition(":")[0])(case.id)
+    return registrar.overwrite(replace(case, revision=now.revision + 1), make_unique_key(), now.stage)
 
 
 @pytest.fixture
@@ -124,7 +124,7 @@ async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed
     form = (await open_as(visitor, login, page)).form(get_request_name(type(asked)))
     for hostile in (*TEXTS, *TIMES, *POINTS):
         sent = hostile.encode(errors="surrogatepass")
-        answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": fresh_key()})
+        answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": make_unique_key()})
         assert answer.status_code < 500, hostile[:40]
 
 
@@ -135,9 +135,9 @@ NOW = datetime.now(UTC)
 SOON = (NOW + timedelta(days=40)).isoformat()
 
 
-def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
+def ready(registrar: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     """Cases on which the act may be possible."""
-    case_type, records = request.procedure.noun, there.database.records
+    case_type, records = request.procedure.noun, registrar.database.records
     every: Sequence[Any] = (
         records.list_nominations(NominationFilter(), "", 200).items
         if case_type == "nomination"
@@ -147,7 +147,7 @@ def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     stages = sorted({stage for row in rows for stage in row.at})
     found = [case for case in every if case.stage in stages]
     for case in found or [replace(every[0], stage=stages[0])]:
-        yield put(there, prepare_case(request, case))
+        yield put(registrar, prepare_case(request, case))
 
 
 def fitting(case: Any) -> dict[str, Any]:
@@ -197,7 +197,7 @@ async def test_an_act_of_an_api_client_is_refused_or_done(kind, visitor, populat
         caller = Identity(Account(who, who, who), actor, has_key=False, provinces={})
         monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
         path = kind.endpoint.path.format_map(PATH_VALUES | fitting(case))
-        headers = {"Idempotency-Key": fresh_key(), "Content-Type": "application/json"}
+        headers = {"Idempotency-Key": make_unique_key(), "Content-Type": "application/json"}
         answer = await visitor.post(f"{API}/{case_type}s/{case.id}{path}", content=json.dumps(body), headers=headers)
         assert answer.status_code < 500, (body, answer.text)
         code: str = answer.json().get("code", "")

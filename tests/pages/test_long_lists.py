@@ -18,29 +18,29 @@ MANY = 210
 
 
 @pytest.fixture
-async def app(there, tmp_path):
-    return await build_app(there.database, tmp_path)
+async def app(registrar, tmp_path):
+    return await build_app(registrar.database, tmp_path)
 
 
-def add_people(there, stage, count=MANY, like=PROPOSED, **more):
+def add_people(registrar, stage, count=MANY, like=PROPOSED, **more):
     """So many people of one unit at this stage; their ids, in the order of the lists."""
-    like = there.database.records.get_nomination(like)
+    like = registrar.database.records.get_nomination(like)
     added = []
     for number in range(count):
         whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
-        added.append(put(there, like, id=f"{like.id}.{number:03}", stage=stage, **whom, **more))
+        added.append(put(registrar, like, id=f"{like.id}.{number:03}", stage=stage, **whom, **more))
     return added
 
 
-def put(there, like, **fields):
+def put(registrar, like, **fields):
     """Write a new case that is like this one; its id."""
     case = replace(like, revision=1, **fields)
-    there.overwrite(case, "k")
+    registrar.overwrite(case, "k")
     return case.id
 
 
-async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there, visitor):
-    waiting = {*add_people(there, NominationStage.AWAITING_COUNCIL)}
+async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(registrar, visitor):
+    waiting = {*add_people(registrar, NominationStage.AWAITING_COUNCIL)}
     form = (await open_as(visitor, "thu-ky", "/sittings/new")).form("convene")
     assert waiting <= {*form.untouched["nomination_id"]}
 
@@ -53,10 +53,10 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there
     ],
 )
 async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
-    there, visitor, monkeypatch, page, stage, act
+    registrar, visitor, monkeypatch, page, stage, act
 ):
     monkeypatch.setattr("api.pages.base.nomination_filter.MAX_NOMINATIONS_PER_CASE", 2)
-    *_, last = add_people(there, stage, 4)
+    *_, last = add_people(registrar, stage, 4)
     read = await open_as(visitor, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
 
@@ -69,55 +69,55 @@ async def test_a_form_takes_as_many_names_as_the_api_does(clerk, recorded):
     assert list(recorded.last[-1].nomination_ids) == names
 
 
-async def test_a_round_shows_all_that_was_proposed_in_it(there, visitor):
-    proposed = add_people(there, NominationStage.IN_BLOC)
+async def test_a_round_shows_all_that_was_proposed_in_it(registrar, visitor):
+    proposed = add_people(registrar, NominationStage.IN_BLOC)
     page = await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")
     assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
 
 
-async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(there, visitor):
-    own = there.proposed(there.database.records.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
-    add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
+async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(registrar, visitor):
+    own = registrar.proposed(registrar.database.records.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
+    add_people(registrar, NominationStage.IN_BLOC, 401, own.id, proposed_at=registrar.now)
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1
 
 
-async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(there, visitor):
-    like = there.database.records.get_round("2025.kinh-te")
+async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(registrar, visitor):
+    like = registrar.database.records.get_round("2025.kinh-te")
     for year in range(2026, 2080):
-        put(there, like, id=f"{year}.kinh-te", year=year)
+        put(registrar, like, id=f"{year}.kinh-te", year=year)
     page = await open_as(visitor, "so-noi-vu", "/blocs")
     rounds = {link for link in page.links if link.startswith("/rounds/")}
     assert rounds == {"/rounds/2079.kinh-te", "/rounds/2024.vhxh", "/rounds/2024.noi-chinh"}
 
 
-async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(there, visitor):
+async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(registrar, visitor):
     every = "/nominations?unit_id=ban-dan-toc"
     assert every not in (await open_as(visitor, "so-noi-vu", "/units/ban-dan-toc")).links
-    add_people(there, NominationStage.IN_BLOC, 50)
+    add_people(registrar, NominationStage.IN_BLOC, 50)
     assert every in (await open_as(visitor, "so-noi-vu", "/units/ban-dan-toc")).links
 
 
-async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(there, visitor):
-    like = there.database.records.get_sitting("s-0")
+async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(registrar, visitor):
+    like = registrar.database.records.get_sitting("s-0")
     for number in range(20):
-        over = {"stage": SittingStage.CANCELLED, "stage_since": there.now + timedelta(hours=1)}
-        put(there, like, id=f"later-{number}", agenda=(), **over)
+        over = {"stage": SittingStage.CANCELLED, "stage_since": registrar.now + timedelta(hours=1)}
+        put(registrar, like, id=f"later-{number}", agenda=(), **over)
     page = await open_as(visitor, "uy-vien-02", "/tasks")
     assert "/sittings/s-1" in page.links
 
 
-async def test_a_units_home_leads_to_all_that_is_under_way(there, visitor, monkeypatch):
+async def test_a_units_home_leads_to_all_that_is_under_way(registrar, visitor, monkeypatch):
     every = "/nominations?only=open&unit_id=ban-dan-toc"
     assert every not in (await open_as(visitor, "ban-dan-toc", "/tasks")).links
     monkeypatch.setattr("api.pages.home.home.MOST_SHOWN", 1)
-    add_people(there, NominationStage.RETURNED, 2)
+    add_people(registrar, NominationStage.RETURNED, 2)
     assert every in (await open_page(visitor, "/tasks")).links
 
 
-async def test_an_act_on_many_says_how_many_are_left_for_another_time(there, visitor, monkeypatch):
+async def test_an_act_on_many_says_how_many_are_left_for_another_time(registrar, visitor, monkeypatch):
     monkeypatch.setattr("api.pages.base.bulk_acts.MAX_BULK_CASES", 2)
-    ids = add_people(there, NominationStage.IN_APPRAISAL, 5)
+    ids = add_people(registrar, NominationStage.IN_APPRAISAL, 5)
     page = await open_as(visitor, "so-noi-vu", build_bulk_act_url("consult", "/tasks", ids))
     assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
     assert page.form("consult").untouched["nomination_id"] == ids[:2]

@@ -15,10 +15,10 @@ from playwright.async_api import Locator
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import MERIT, ApiClient, Json, fresh_key, in_days, sign_in_client
-from tests.fixtures.service import Service, running
+from tests.api.callers import MERIT, ApiClient, Json, format_days_ahead, make_unique_key, sign_in_client
+from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.hands import Hand, hand, pdf
+from tests.pages.hands import Hand, open_browser_as, pdf
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET
 
@@ -59,10 +59,10 @@ class Mouse:
 async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Service]:
     """A service of its own, so that nothing waits for these people but what is arranged here."""
     folder = tmp_path_factory.mktemp("main-tasks")
-    async with running_dev_server() as temporal, running(temporal.client, folder) as service:
+    async with running_dev_server() as temporal, run_service(temporal.client, folder) as service:
         year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
         service.database.organisation.save_bloc_year(year)
-        opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": in_days(9)}
+        opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": format_days_ahead(9)}
         await done(service, LEADER, "/rounds", opened)
         yield service
 
@@ -93,7 +93,7 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
         body |= {"subject_kind": "individual", "achievement": "Phong trào"}
         body |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
         body |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
-        people = [{"subject_name": name, "subject_id": f"{unit}-{fresh_key()}"} for name in names]
+        people = [{"subject_name": name, "subject_id": f"{unit}-{make_unique_key()}"} for name in names]
         return [await officer.open_case("/nominations", body | one) for one in people]
 
 
@@ -110,7 +110,7 @@ async def drafted(site: Service, unit: str, name: str) -> str:
 
 
 async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
-    async with hand(browser, site.base_url, PROPOSER) as unit:
+    async with open_browser_as(browser, site.base_url, PROPOSER) as unit:
         mouse = Mouse(unit)
         await mouse.link("Khối thi đua Kinh tế, năm 2022")
         await unit.page.locator('[name="summary"]').fill("Dẫn đầu phong trào thi đua của khối.")
@@ -129,7 +129,7 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
     await done(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
     body = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
     await done(site, LEADER, f"/rounds/{ROUND}/checks", body)
-    async with hand(browser, site.base_url, CHECKER) as checker:
+    async with open_browser_as(browser, site.base_url, CHECKER) as checker:
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
         form = checker.page.locator("form#cross_check_score")
@@ -145,7 +145,7 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
 
 async def test_a_sitting_is_convened_in_2_clicks(browser, site):
     await appraised(site, "so-y-te", "movement", "Hoàng Thị Lan")
-    async with hand(browser, site.base_url, "thu-ky") as secretary:
+    async with open_browser_as(browser, site.base_url, "thu-ky") as secretary:
         mouse = Mouse(secretary)
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
@@ -156,8 +156,8 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
 async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, site):
     case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
-    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
-    async with hand(browser, site.base_url, "thu-ky", script=True) as secretary:
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    async with open_browser_as(browser, site.base_url, "thu-ky", script=True) as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
         await mouse.tick(secretary.page.get_by_role("button", name="Đánh dấu tất cả"))
@@ -172,10 +172,10 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
     cases = [await appraised(site, unit, "movement", "Ma Thị Sen") for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
-    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
-    opened = {"present": everyone, "closes_at": in_days(1)}
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    opened = {"present": everyone, "closes_at": format_days_ahead(1)}
     await done(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
-    async with hand(browser, site.base_url, everyone[2], script=True) as member:
+    async with open_browser_as(browser, site.base_url, everyone[2], script=True) as member:
         mouse = Mouse(member)
         await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
         for case in cases[:2]:
@@ -190,7 +190,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
 async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, site):
     (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
     await done(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
-    async with hand(browser, site.base_url, "so-noi-vu") as clerk:
+    async with open_browser_as(browser, site.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.tick(clerk.page.locator(".me > summary"))
         await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
@@ -207,7 +207,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
     async with calling(site, "so-khoa-hoc") as unit:
         fields |= {"dossier": await unit.dossier()}
         cases = [await unit.open_case("/nominations", fields | {"subject_name": one}) for one in PEOPLE[:3]]
-    async with hand(browser, site.base_url, "so-khoa-hoc") as officer:
+    async with open_browser_as(browser, site.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
         await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))
         form = officer.page.locator("form#record_unit_decision")
@@ -223,7 +223,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
 
 async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
     await drafted(site, "so-van-hoa", "Nông Thị Hoa")
-    async with hand(browser, site.base_url, "pho-chu-tich") as signer:
+    async with open_browser_as(browser, site.base_url, "pho-chu-tich") as signer:
         mouse = Mouse(signer)
         await mouse.link("Đọc và ký")
         await signer.assert_sees("Nông Thị Hoa")
@@ -240,7 +240,7 @@ async def test_the_auditor_has_each_answer_in_1_click(browser, site):
     await done(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
     why = {"reason": "Thiếu xác nhận thuế"}
     await done(site, "so-noi-vu", f"/nominations/{returned}/return", why)
-    async with hand(browser, site.base_url, "kiem-toan") as auditor:
+    async with open_browser_as(browser, site.base_url, "kiem-toan") as auditor:
         mouse = Mouse(auditor)
         question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"
         await auditor.page.locator("main").get_by_role("searchbox").fill(question)
@@ -266,7 +266,7 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
     are returned, take 204."""
     came = await asyncio.gather(*(proposed(site, unit, "movement", PEOPLE) for unit in UNITS))
     cases = {case for several in came for case in several}
-    async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+    async with open_browser_as(browser, site.base_url, "so-noi-vu", script=True) as clerk:
         mouse, page = Mouse(clerk), clerk.page
         await mouse.click(page.locator('main tbody th a[href^="/nominations/"]'))
         for number in range(len(cases)):
@@ -292,7 +292,7 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
 
 async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, site):
     cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
-    async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+    async with open_browser_as(browser, site.base_url, "so-noi-vu", script=True) as clerk:
         mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
         await clerk.open(f"/nominations/{cases[0]}")
         verdict = clerk.page.locator(".act:has(#pass_appraisal) > summary")
@@ -314,7 +314,7 @@ async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(brow
 
 async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, site):
     decision = await drafted(site, "so-lao-dong", "Lý Văn Giấy")
-    async with hand(browser, site.base_url, "van-thu") as clerk:
+    async with open_browser_as(browser, site.base_url, "van-thu") as clerk:
         mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")
         await mouse.click(clerk.page.locator(f'main a[href$="{decision}#issue_on_paper"]'))
         await form.locator("[name=number]").fill("3128/QĐ-UBND")

@@ -18,7 +18,7 @@ from tests.fixtures.province import PASSWORD
 from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
 from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 
 async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(clerk, recorded, populated):
@@ -171,7 +171,7 @@ async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, record
     url = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
     form = (await open_as(clerk, "so-y-te", url)).form("propose")
     kinds = [name for name in form.fields if name.startswith("paper:")]
-    files = {kind: (f"{number}.pdf", pdf(), "application/pdf") for number, kind in enumerate(kinds)}
+    files = {kind: (f"{number}.pdf", build_plain_pdf(), "application/pdf") for number, kind in enumerate(kinds)}
     recorded.refusal = ReasonMissing(act="propose")
     answer = await send(clerk, form, {"summary": "Thành tích"}, files)
     refused = read_page(answer.text).form("propose")
@@ -189,7 +189,7 @@ async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, record
 async def test_a_field_for_several_files_offers_and_keeps_them_all(clerk, recorded):
     form = (await open_as(clerk, "so-noi-vu", f"/nominations/{APPRAISED}")).form("pass_appraisal")
     assert re.search(r'name="paper:appraisal"[^>]* multiple', (await clerk.get(f"/nominations/{APPRAISED}")).text)
-    files = [("paper:appraisal", (name, pdf(name), "application/pdf")) for name in ("a.pdf", "b.pdf")]
+    files = [("paper:appraisal", (name, build_plain_pdf(name), "application/pdf")) for name in ("a.pdf", "b.pdf")]
     await send(clerk, form, {"remark": "Đã đối chiếu"}, files)
     assert [one.name for one in recorded.last[-1].papers] == ["a.pdf", "b.pdf"]
 
@@ -197,7 +197,7 @@ async def test_a_field_for_several_files_offers_and_keeps_them_all(clerk, record
 async def test_an_act_that_asks_for_no_papers_takes_none(clerk, recorded):
     """One route serves many acts; an upload is read only if the act has a field for it."""
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
-    files = {"paper:any": ("a.pdf", pdf(), "application/pdf")}
+    files = {"paper:any": ("a.pdf", build_plain_pdf(), "application/pdf")}
     answer = await send(clerk, page.form("withdraw"), {"reason": "Xin rút"}, files)
     assert answer.status_code == 400
     assert recorded.keys == []

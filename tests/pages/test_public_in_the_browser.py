@@ -14,7 +14,7 @@ from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import served, window
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
 from tests.pages import filling
 from tests.pages.published_papers import OnTheList, published
 from tests.support.not_run import needs_chromium
@@ -38,20 +38,20 @@ class Counter:
 
 
 @pytest.fixture(scope="module")
-def filled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, OnTheList, SigningKit]]:
+def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, OnTheList, SigningKit]]:
     """Return the application over a province with published papers, without Temporal."""
     folder = tmp_path_factory.mktemp("public")
     kit = SigningKit(folder / "desk")
-    settings = replace(settings_for(folder), trust_dir=kit.folder / "trust")
-    with filling.filled(folder) as there:
+    settings = replace(build_test_settings(folder), trust_dir=kit.folder / "trust")
+    with filling.create_populated_province(folder) as there:
         listed = published(there, build_document_store(settings), kit.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
         yield application(settings, there.database, client), listed, kit
 
 
 @pytest.fixture(scope="module")
-async def counter(filled: tuple[FastAPI, OnTheList, SigningKit]) -> AsyncIterator[Counter]:
-    app, listed, kit = filled
+async def counter(public_app: tuple[FastAPI, OnTheList, SigningKit]) -> AsyncIterator[Counter]:
+    app, listed, kit = public_app
     async with served(app) as url:
         yield Counter(url, listed, kit)
 

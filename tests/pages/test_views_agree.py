@@ -19,25 +19,25 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
 
-def test_the_populated_province_violates_no_invariant(there):
-    assert list(there.database.consistency.find_violations(timedelta())) == []
+def test_the_populated_province_violates_no_invariant(registrar):
+    assert list(registrar.database.consistency.find_violations(timedelta())) == []
 
 
-def merge(there, unit_id, successor_id, days_after_award):
-    decided_at = there.database.records.get_nomination(AWARDED).decided_at
+def merge(registrar, unit_id, successor_id, days_after_award):
+    decided_at = registrar.database.records.get_nomination(AWARDED).decided_at
     day = decided_at.astimezone(HANOI).date() + timedelta(days_after_award)
     ending = UnitEnding(day, "7/NQ-HĐND", successor_id)
-    there.database.units.merge_or_dissolve(unit_id, ending, there.actor("so-noi-vu"), "merge", there.now)
+    registrar.database.units.merge_or_dissolve(unit_id, ending, registrar.actor("so-noi-vu"), "merge", registrar.now)
 
 
 @pytest.mark.parametrize(
     ("first", "second", "credited"), [(1, 2, "ban-dan-toc"), (0, 1, "so-y-te"), (-2, -1, "so-van-hoa")]
 )
-def test_statistics_credit_the_unit_that_carried_on_at_the_decision(there, first, second, credited):
-    merge(there, "ban-dan-toc", "so-y-te", first)
-    merge(there, "so-y-te", "so-van-hoa", second)
+def test_statistics_credit_the_unit_that_carried_on_at_the_decision(registrar, first, second, credited):
+    merge(registrar, "ban-dan-toc", "so-y-te", first)
+    merge(registrar, "so-y-te", "so-van-hoa", second)
     for unit_id in ("", "ban-dan-toc", "so-y-te", "so-van-hoa"):
-        figures = there.database.records.compute_statistics(NominationFilter(unit_id=unit_id), there.now)
+        figures = registrar.database.records.compute_statistics(NominationFilter(unit_id=unit_id), registrar.now)
         expected = [(credited, 1)] if unit_id in {"", credited} else []
         assert [(one.unit_id, one.cases) for one in figures.honoured] == expected
         assert sum(figures.years.values()) == len(expected)
@@ -62,20 +62,20 @@ async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, popul
     assert listed | {"next_acts": []} == await office.read(f"/decisions/{draft.id}")
 
 
-def test_a_correction_that_repeats_the_grant_is_refused(there):
-    records = there.database.records
+def test_a_correction_that_repeats_the_grant_is_refused(registrar):
+    records = registrar.database.records
     case = records.get_nomination(AWARDED)
     same = {AWARDED: CorrectedDetails(unit=case.unit_name)}
     recipients = build_change_recipients(records.get_decision("d-0"), (case,), {}, same)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai", "recipients": recipients}
     with pytest.raises(NameUnchanged):
-        there.changing("d-9", "d-0", (case,), {}, **terms)
+        registrar.changing("d-9", "d-0", (case,), {}, **terms)
 
 
-def test_a_correction_that_another_has_made_meanwhile_is_not_signed(there):
-    records = there.database.records
-    again = there.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
-    there.sealed(records.get_decision("d-8"))
+def test_a_correction_that_another_has_made_meanwhile_is_not_signed(registrar):
+    records = registrar.database.records
+    again = registrar.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
+    registrar.sealed(records.get_decision("d-8"))
     current = sync_change_with_grant(again, records.get_decision("d-0"), records.list_decision_changes("d-0"))
     with pytest.raises(NameUnchanged):
-        there.signed(current)
+        registrar.signed(current)

@@ -16,7 +16,7 @@ from tests.paths import over_time
 from tests.support.case_driver import DOSSIER, TWO_DAYS
 from tests.support.office import Office
 from tests.support.people import member
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 
 async def items_set_aside_beside_one_paper(office: Office) -> None:
@@ -166,7 +166,7 @@ async def withdrawn_while_the_council_votes(office: Office) -> None:
     await office.record_presence(sitting, office.members)
     await office.cast_votes(office.members[:3], [first, second])
     await office.withdraw(first)
-    await until(lambda: office.get_sitting(sitting).set_aside)
+    await wait_until(lambda: office.get_sitting(sitting).set_aside)
     await office.withdraw(second)
     held = await office.wait_for_conclusion(sitting)
     assert [one.way for one in held.set_aside] == [Aside.WITHDRAWN, Aside.WITHDRAWN]

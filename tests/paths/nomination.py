@@ -10,7 +10,7 @@ from tests.factories.blanks import FLAG
 from tests.paths import over_time
 from tests.support.case_driver import DOSSIER, FIRST, SECOND, TWO_DAYS
 from tests.support.office import Office
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 
 @over_time
@@ -81,7 +81,7 @@ async def withdrawn_in_the_ballot(office: Office) -> None:
 async def withdrawn_before_the_council(office: Office) -> None:
     sitting, nomination = await office.create_sitting_with_nominations()
     await withdrawn(office, nomination)
-    await until(lambda: office.get_sitting(sitting).agenda, lambda agenda: not agenda)
+    await wait_until(lambda: office.get_sitting(sitting).agenda, lambda agenda: not agenda)
 
 
 async def withdrawn_in_signing(office: Office) -> None:

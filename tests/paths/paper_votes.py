@@ -13,7 +13,7 @@ from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as on_sitting
 from tests.support.case_driver import DOSSIER
 from tests.support.office import Office
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import RoundCase
 
@@ -72,7 +72,7 @@ async def council_voted_twice_on_paper(office: Office) -> None:
         )
         pending = office.get_sitting(sitting).paper_counts[-1].ballot_id
         await office.send_update(chain, on_sitting.ConfirmPaperCount(office.standing, pending))
-        await until(lambda: office.get_sitting(sitting).stage, lambda now, stage=stage: now == stage)
+        await wait_until(lambda: office.get_sitting(sitting).stage, lambda now, stage=stage: now == stage)
     await office.wait_for_stage(wins, "awaiting_decision")
     await office.wait_for_stage(loses, "not_recommended")
     assert office.get_sitting(sitting).meets_at == held_at

@@ -13,10 +13,10 @@ from tests.provinces.province import FILES, Province
 async def province(rule_file, tmp_path, monkeypatch):
     """Run the service under the test's ``rule_file``, with a Temporal server whose clock it may advance."""
     packs = RulePacks.load(overlay=str(FILES / f"{rule_file}.toml"))
-    monkeypatch.setattr(service, "rule_packs", lambda: packs)
+    monkeypatch.setattr(service, "load_rule_packs", lambda: packs)
     async with (
         await start_time_skipping_server() as temporal,
-        service.running(temporal.client, tmp_path, lambda _, db: archive_rulebooks(packs, db.rulebooks)) as running,
+        service.run_service(temporal.client, tmp_path, lambda _, db: archive_rulebooks(packs, db.rulebooks)) as running,
         httpx.AsyncClient(base_url=running.base_url, timeout=60) as client,
     ):
         yield Province(client, await sign_in_client(client, "so-noi-vu"), temporal)

@@ -6,10 +6,10 @@ from datetime import datetime
 from pathlib import Path
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import KINDS, in_days, sign_in_client
-from tests.api.decisions.test_wages import settled
+from tests.api.callers import KINDS, format_days_ahead, sign_in_client
+from tests.api.decisions.test_wages import do_with_retries
 from tests.pages.files import text_of
-from tests.support.papers.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 FILES = Path(__file__).with_name("files")
 YEAR = datetime.now(HANOI).year
@@ -39,10 +39,10 @@ class Province:
         return "/nominations/" + answer.json()["chain"].partition(":")[2]
 
     async def act(self, path, body=None):
-        await settled(self.office, path, body or {})
+        await do_with_retries(self.office, path, body or {})
 
     async def read_refusal(self, path, body=None):
-        return (await settled(self.office, path, body or {}, 409)).json()["code"]
+        return (await do_with_retries(self.office, path, body or {}, 409)).json()["code"]
 
     async def wait_until_past(self, case, *stages):
         async with asyncio.timeout(60):
@@ -53,7 +53,7 @@ class Province:
     async def waive_if_late(self, case):
         """Let a late dossier in, and return the last day that it missed."""
         if late := (await self.office.read(case))["lateness"]:
-            await settled(await self.sign_in("chu-tich"), f"{case}/lateness-waiver", {"reason": "Đến chậm"})
+            await do_with_retries(await self.sign_in("chu-tich"), f"{case}/lateness-waiver", {"reason": "Đến chậm"})
         return late and datetime.fromisoformat(late["last_day"]).astimezone(HANOI).date().isoformat()
 
     async def appraise(self, case):
@@ -61,14 +61,18 @@ class Province:
         await self.act(f"{case}/appraisal", PASSING)
 
     async def convene(self, *cases):
-        body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": list(map(get_id, cases))}
+        body = {
+            "council_id": "hoi-dong-tdkt",
+            "meets_at": format_days_ahead(1),
+            "nomination_ids": list(map(get_id, cases)),
+        }
         return "/sittings/" + await self.office.open_case("/sittings", body)
 
     async def enter_count(self, sitting, yes_by_case, present=15):
         """Enter a vote of the council of fifteen from its minutes; return the answer."""
         votes = [{"nomination_id": get_id(case), "yes": yes, "no": present - yes} for case, yes in yes_by_case.items()]
         body = {
-            "held_at": in_days(0),
+            "held_at": format_days_ahead(0),
             "ballot_papers": present,
             "present": [f"uy-vien-{number + 1:02}" for number in range(present)],
             "votes": votes,
@@ -81,14 +85,16 @@ class Province:
         answer = await self.enter_count(sitting, yes_by_case, present)
         assert answer.is_success, answer.text
         ballot_id = (await self.office.read(sitting))["paper_counts"][-1]["ballot_id"]
-        await settled(await self.sign_in("thu-ky"), f"{sitting}/paper-counts/{ballot_id}/confirmation", {})
+        await do_with_retries(await self.sign_in("thu-ky"), f"{sitting}/paper-counts/{ballot_id}/confirmation", {})
         return [(await self.wait_until_past(case, "awaiting_council", "in_council"))["stage"] for case in yes_by_case]
 
     async def enter_awaited_opinions(self, case):
         """Enter the agreement of each body that is asked now, and return their names."""
         awaited = [one for one in (await self.office.read(case))["consultations"] if one["answer"] == "pending"]
         for one in awaited:
-            letter = await self.office.upload("y-kien.pdf", "written_opinion", pdf(one["agency_name"].encode().hex()))
+            letter = await self.office.upload(
+                "y-kien.pdf", "written_opinion", build_plain_pdf(one["agency_name"].encode().hex())
+            )
             body = {"agrees": True, "paper": letter.json()}
             await self.act(f"{case}/consultations/{one['id']}/answer", body)
         return [one["agency_name"] for one in awaited]
@@ -100,9 +106,9 @@ class Province:
         ids = {"nomination_ids": list(map(get_id, cases))}
         decision = "/decisions/" + await self.office.open_case("/decisions", body | ids)
         signer = await self.sign_in("chu-tich")
-        await settled(signer, f"{decision}/preparation", {})
-        await settled(signer, f"{decision}/signature", {"secret": SECRET})
-        await settled(await self.sign_in("van-thu"), f"{decision}/issue", {"secret": SECRET})
+        await do_with_retries(signer, f"{decision}/preparation", {})
+        await do_with_retries(signer, f"{decision}/signature", {"secret": SECRET})
+        await do_with_retries(await self.sign_in("van-thu"), f"{decision}/issue", {"secret": SECRET})
         for case in cases:
             assert (await self.wait_until_past(case, "awaiting_decision", "in_signing"))["stage"] == "awarded"
         return decision

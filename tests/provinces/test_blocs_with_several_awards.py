@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.api.callers import MERIT, in_days
-from tests.api.decisions.test_wages import settled
+from tests.api.callers import MERIT, format_days_ahead
+from tests.api.decisions.test_wages import do_with_retries
 from tests.factories.blanks import FLAG
 from tests.fixtures.province import province_file
 from tests.pages.signing_in import open_as
@@ -19,7 +19,7 @@ async def play_round(province, bloc_id, flags, certificates):
     """
     bloc = next(one for one in province_file().bloc_years if (one.bloc_id, one.year) == (bloc_id, YEAR))
     members, leader = bloc.member_unit_ids, await province.sign_in(bloc.leader_unit_id)
-    opening = {"bloc_id": bloc_id, "year": YEAR, "scores_due_at": in_days(1)}
+    opening = {"bloc_id": bloc_id, "year": YEAR, "scores_due_at": format_days_ahead(1)}
     round_ = "/rounds/" + await leader.open_case("/rounds", opening)
     nominees = {FLAG: members[: flags + 1], MERIT: members[-certificates - 1 :]}
     cases = {
@@ -28,15 +28,15 @@ async def play_round(province, bloc_id, flags, certificates):
     }
     scores = [{"unit_id": unit, "score": str(98 - place)} for place, unit in enumerate(members)]
     for score in scores:
-        await settled(await province.sign_in(score["unit_id"]), f"{round_}/self-scores", score)
-    await settled(leader, f"{round_}/adoption", {"finals": scores})
+        await do_with_retries(await province.sign_in(score["unit_id"]), f"{round_}/self-scores", score)
+    await do_with_retries(leader, f"{round_}/adoption", {"finals": scores})
     second = cases[FLAG][1]
     for url in round_, f"{round_}/scores", f"{second}/scores", f"{second}/eligibility":
         page = await open_as(province.client, "so-noi-vu", url)
         assert f"dành cho {flags} vị trí đầu" in page.words
         assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua" in page.words
 
-    await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
+    await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(1)})
     opened = await leader.read(round_)
     for unit in members:
         choices = {one["nomination_id"]: "yes" for one in opened["slate"]}
@@ -47,7 +47,7 @@ async def play_round(province, bloc_id, flags, certificates):
     for *endorsed, last in cases.values():
         stages = [(await province.wait_until_past(one, "in_bloc", "in_ballot"))["stage"] for one in (*endorsed, last)]
         assert stages == ["acclaimed"] * len(endorsed) + ["not_acclaimed"]
-    await settled(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
     return {award_id: found[:-1] for award_id, found in cases.items()}
 
 

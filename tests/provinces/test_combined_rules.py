@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.api.callers import in_days
-from tests.api.decisions.test_wages import settled
+from tests.api.callers import format_days_ahead
+from tests.api.decisions.test_wages import do_with_retries
 from tests.fixtures.province import province_file
 from tests.pages.files import text_of
 from tests.pages.signing_in import open_as
@@ -20,15 +20,17 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     for unit in {*members} - {"cao-dang"}:
         await admin.do(f"/units/{unit}/kind", {"kind": "school"})
     round_ = "/rounds/" + await leader.open_case(
-        "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": in_days(1)}
+        "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
     )
     proposal = {"award_id": "model_school", "round_id": get_id(round_)}
     cases = [await province.propose(unit, **proposal) for unit in ("so-y-te", "ban-dan-toc")]
     for unit in members:
-        await settled(await province.sign_in(unit), f"{round_}/self-scores", {"unit_id": unit, "score": "90"})
-    await settled(leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]})
+        await do_with_retries(await province.sign_in(unit), f"{round_}/self-scores", {"unit_id": unit, "score": "90"})
+    await do_with_retries(
+        leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]}
+    )
 
-    await settled(leader, f"{round_}/ballot", {"closes_at": in_days(1)})
+    await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(1)})
     votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/papers"
     for unit in members:
         choices = {get_id(cases[0]): "yes", get_id(cases[1]): "no" if unit == "so-y-te" else "yes"}
@@ -39,7 +41,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
     assert "năm học 2022-2023" in text_of((await leader.ask(f"{round_}/papers/bloc_minutes")).content)
 
-    await settled(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
     await province.wait_until_past(cases[0], "acclaimed")
     await province.appraise(cases[0])
     await province.award(cases[0])

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from tests.api.callers import KINDS, MERIT, code
+from tests.api.callers import KINDS, MERIT, read_problem
 from tests.pages.features.history_import.test_history_import import paste
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
@@ -31,7 +31,7 @@ async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_
     await province.act(f"{case}/appraisal", PASSING)
 
     sitting = await province.convene(case)
-    assert code(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
+    assert read_problem(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
     assert await province.count_votes(sitting, {case: 15}) == ["awaiting_opinions"]
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]
@@ -49,8 +49,8 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     await province.wait_until_past(f"/history-imports/{imported}", "history_importing")
 
     late = await province.send_proposal(UNIT, **proposal, **nominee("Vũ Văn Mất"), is_posthumous=True)
-    assert code(late)[1] == "award_not_posthumous"
-    assert code(await province.send_proposal(UNIT, **proposal, **nominee("Đỗ Văn Cũ")))[1] == "award_repeated"
+    assert read_problem(late)[1] == "award_not_posthumous"
+    assert read_problem(await province.send_proposal(UNIT, **proposal, **nominee("Đỗ Văn Cũ")))[1] == "award_repeated"
     names = ("Mai Văn Lỗi", "Lê Thị Hạnh", "Hà Văn Nam", "Ngô Thị Thu")
     disciplined, *cases = [await province.propose(UNIT, **proposal, **nominee(name)) for name in names]
     facts = "/subjects/" + (await office.read(disciplined))["subject_id"] + "/facts"
@@ -82,7 +82,7 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
 @pytest.mark.parametrize("rule_file", ["ha-noi-honorary-citizen"])
 async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(province):
     proposal = {"award_id": "honorary_citizen", "year": YEAR, "achievement": "Hợp tác y tế", **nominee("Sato Hana")}
-    assert code(await province.send_proposal(UNIT, **proposal))[1] == "award_for_foreigners"
+    assert read_problem(await province.send_proposal(UNIT, **proposal))[1] == "award_for_foreigners"
     case = await province.propose(UNIT, **proposal, nationality="Nhật Bản")
     await province.appraise(case)
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
@@ -93,7 +93,7 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
     again = await province.send_proposal(UNIT, **proposal | {"achievement": "Học bổng"}, nationality="Nhật Bản")
-    assert code(again)[1] == "award_repeated"
+    assert read_problem(again)[1] == "award_repeated"
 
 
 @pytest.mark.parametrize("rule_file", ["dak-lak"])
@@ -111,7 +111,7 @@ async def test_each_proposer_in_the_election_movement_has_its_own_quota(province
         """Propose all but the last nominee, who must find no place."""
         *fitting, last = (nominee(f"{kind} {login} {'ABCDE'[nth]}", kind) for nth, kind in enumerate(kinds))
         cases = [await province.propose(login, **proposal, **one) for one in fitting]
-        assert code(await province.send_proposal(login, **proposal, **last)) == (409, "allowance_used_up")
+        assert read_problem(await province.send_proposal(login, **proposal, **last)) == (409, "allowance_used_up")
         return cases
 
     await fill_quota("so-van-hoa", "collective", "collective")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.api.callers import KINDS, MERIT, code, in_days
-from tests.api.decisions.test_wages import settled
+from tests.api.callers import KINDS, MERIT, format_days_ahead, read_problem
+from tests.api.decisions.test_wages import do_with_retries
 from tests.pages.signing_in import open_as
 from tests.provinces.province import YEAR, get_id
 from tests.support.papers.plain_papers import SECRET
@@ -39,10 +39,10 @@ async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_
     page = await open_as(province.client, "so-noi-vu", sitting)
     assert ("Hà Văn Nam" in page.words, "Mai Văn Sơn" in page.words) == (True, False)
     refused = await province.office.act(f"{sitting}/items", {"nomination_ids": [get_id(stricter)]})
-    assert code(refused) == (422, "mixed_rules")
+    assert read_problem(refused) == (422, "mixed_rules")
     convening = {
         "council_id": "hoi-dong-tdkt",
-        "meets_at": in_days(1),
+        "meets_at": format_days_ahead(1),
         "nomination_ids": [get_id(second), get_id(stricter)],
     }
     for answer in (refused, await province.office.act("/sittings", convening)):
@@ -63,11 +63,11 @@ async def test_a_cancellation_reopens_each_nomination_with_its_own_rules(provinc
     ids = {"nomination_ids": list(map(get_id, cases))}
     cancellation = "/decisions/" + await province.office.open_case(f"{grant}/cancellations", body | ids)
     signer = await province.sign_in("chu-tich")
-    await settled(signer, f"{cancellation}/preparation", {})
-    await settled(signer, f"{cancellation}/signature", {"secret": SECRET})
-    await settled(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
+    await do_with_retries(signer, f"{cancellation}/preparation", {})
+    await do_with_retries(signer, f"{cancellation}/signature", {"secret": SECRET})
+    await do_with_retries(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
     earlier, later = [(await province.wait_until_past(one, "awarded"))["due_at"] for one in cases]
-    assert earlier < in_days(30) < in_days(150) < later
+    assert earlier < format_days_ahead(30) < format_days_ahead(150) < later
 
 
 async def test_a_draft_keeps_its_prize_when_a_struck_case_is_proposed_again_under_another(province):
@@ -78,8 +78,8 @@ async def test_a_draft_keeps_its_prize_when_a_struck_case_is_proposed_again_unde
         "/decisions", body | {"nomination_ids": [*map(get_id, cases)]}
     )
     await province.wait_until_past(leaves, "awaiting_decision")
-    await settled(await province.sign_in("so-y-te"), f"{leaves}/withdrawal", {"reason": "Bổ sung hồ sơ"})
-    await settled(await province.sign_in("chu-tich"), f"{draft}/preparation", {})
+    await do_with_retries(await province.sign_in("so-y-te"), f"{leaves}/withdrawal", {"reason": "Bổ sung hồ sơ"})
+    await do_with_retries(await province.sign_in("chu-tich"), f"{draft}/preparation", {})
     total = (await province.office.read(draft))["total_vnd"]
     await set_rule(province, "prize.individual", "9", FIGHTER)
     assert await bring_to_council(province, "Hà Văn An") == leaves

@@ -5,12 +5,12 @@ from datetime import datetime
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import KINDS, MERIT, code, fresh_key
-from tests.api.decisions.test_wages import settled
+from tests.api.callers import KINDS, MERIT, make_unique_key, read_problem
+from tests.api.decisions.test_wages import do_with_retries
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.provinces.province import PASSING, get_id
-from tests.support.papers.plain_papers import SECRET, pdf
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = [pytest.mark.timeout(600), pytest.mark.proof, pytest.mark.parametrize("rule_file", ["hung-yen"])]
 DEED = {"award_id": MERIT, "kind": "sudden", "achievement": "Cứu người", "summary": "Cứu hai cháu bé"}
@@ -22,9 +22,9 @@ async def award_and_cancel(province, case):
     grant, chairman = await province.award(case), await province.sign_in("chu-tich")
     body = {"title": "Hủy bỏ", "signer_id": "chu-tich", "ground": "unlawful_appraisal", "reason": "Thiếu ý kiến"}
     draft = await province.office.open_case(f"{grant}/cancellations", body | {"nomination_ids": [get_id(case)]})
-    await settled(chairman, f"/decisions/{draft}/preparation", {})
-    await settled(chairman, f"/decisions/{draft}/signature", {"secret": SECRET})
-    await settled(await province.sign_in("van-thu"), f"/decisions/{draft}/issue", {"secret": SECRET})
+    await do_with_retries(chairman, f"/decisions/{draft}/preparation", {})
+    await do_with_retries(chairman, f"/decisions/{draft}/signature", {"secret": SECRET})
+    await do_with_retries(await province.sign_in("van-thu"), f"/decisions/{draft}/issue", {"secret": SECRET})
     await province.wait_until_past(case, "awarded")
 
 
@@ -55,13 +55,13 @@ async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_i
 async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(province):
     unit, chairman = await province.sign_in("so-y-te"), await province.sign_in("chu-tich")
     dossier = [await unit.hand_in(kind) for kind in (*KINDS, "achievement_confirmation")]
-    proposal, key = DEED | NOMINEE | {"dossier": dossier}, fresh_key()
+    proposal, key = DEED | NOMINEE | {"dossier": dossier}, make_unique_key()
     receipt = await unit.do("/nominations", proposal, 201, key=key)
     first = f"/nominations/{receipt['id']}"
     await province.appraise(first)
     await award_and_cancel(province, first)
     early = await unit.act("/nominations", proposal)
-    assert (code(early), early.json()["facts"]["whom"]) == ((409, "already_proposed"), "after_recovery")
+    assert (read_problem(early), early.json()["facts"]["whom"]) == ((409, "already_proposed"), "after_recovery")
     await province.act(f"{first}/recovery", RECOVERY)
 
     assert await unit.do("/nominations", proposal, 201, key=key) == receipt
@@ -76,7 +76,11 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     page = await open_as(province.client, "so-y-te", first)
     (address,) = (one for one in page.links if one.startswith("/proposals?"))
     form = (await open_page(province.client, address)).form("propose")
-    files = [(name, ("giay.pdf", pdf(name), "application/pdf")) for name in form.fields if name.startswith("paper")]
+    files = [
+        (name, ("giay.pdf", build_plain_pdf(name), "application/pdf"))
+        for name in form.fields
+        if name.startswith("paper")
+    ]
     typed = form.untouched | {"summary": "Cứu hai cháu bé", "review": "first"}
     review = read_page((await province.client.post(form.action, data=typed, files=files)).text).form("propose")
     sent = await province.client.post(review.action, data=review.untouched)
@@ -88,7 +92,7 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     assert first in page.links
     assert "chưa thu hồi được" in page.words
     again = await unit.act("/nominations", proposal)
-    assert (code(again), again.json()["facts"]["nomination"]) == ((409, "already_proposed"), get_id(second))
+    assert (read_problem(again), again.json()["facts"]["nomination"]) == ((409, "already_proposed"), get_id(second))
     await province.appraise(second)
     assert "chưa thu hồi được" in (await open_as(province.client, "so-noi-vu", "/decisions/new")).words
     await province.award(second)

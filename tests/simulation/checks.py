@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from tests.adapters.persistence.plain_sql import read_column
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View
@@ -494,7 +494,7 @@ class Checks:
         listed = {
             honour.nomination_id
             for unit in self._records.list_units()
-            for line in HonourList(database, rule_packs(), visibility, office, "", unit.id, now).read_page().items
+            for line in HonourList(database, load_rule_packs(), visibility, office, "", unit.id, now).read_page().items
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

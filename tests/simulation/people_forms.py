@@ -4,7 +4,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from suyton.domain.rules.terms import CommendationKind
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.simulation.moves import LEFT_OUT
 from tests.simulation.people import (
     BIRTHS,
@@ -34,7 +34,7 @@ UNIT_NUMBER = "77/QĐ"
 def find_rule(award: str) -> Any:
     """Return the award's rule, or that of one whose proposal is filled in alike."""
     alike = FLAG if OWN_AWARDS.get(award, {}).get("begins_in_bloc") else FIGHTER
-    return rule_packs().select_rulebook_for_year(2026).award(alike if award in OWN_AWARDS else award)
+    return load_rule_packs().select_rulebook_for_year(2026).award(alike if award in OWN_AWARDS else award)
 
 
 def list_papers(award: str, kind: str) -> tuple[str, ...]:

@@ -31,16 +31,16 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.cli.repair import describe_gap, repair_cases
-from tests.factories.databases import LOG_KEYS, QUICK_HASHER, settle
+from tests.factories.databases import LOG_KEYS, QUICK_HASHER, set_up_province
 from tests.fixtures.database import new_postgres_database
-from tests.fixtures.province import rule_packs
-from tests.fixtures.service import application, settings_for
+from tests.fixtures.province import load_rule_packs
+from tests.fixtures.service import application, build_test_settings
 from tests.simulation.clock import START, Clock, simulated_time
 from tests.simulation.damage import Damage, Harm
 from tests.simulation.moves import MOVES
 from tests.simulation.server import Server, new_server
 from tests.simulation.traffic import TIME_PASSED, Traffic
-from tests.support.papers.plain_papers import bind_plain, pdf, plain_paperwork
+from tests.support.papers.plain_papers import bind_plain, build_plain_pdf, plain_paperwork
 from worker import build_worker
 
 PROVINCE_FILE = Path(__file__).with_name("province.toml")
@@ -107,7 +107,7 @@ def _without_files(value: Any) -> Any:
 
 def make_file(label: str, kind: str, media_type: str) -> tuple[bytes, dict[str, Any]]:
     """Return a small file, and the reference by which a request names it."""
-    content = pdf(label)
+    content = build_plain_pdf(label)
     if media_type == "image/png":
         Image.new("RGB", (60, 30), "navy").save(picture := io.BytesIO(), "PNG")
         content = picture.getvalue()
@@ -304,15 +304,15 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
         connected = await server.start()
         with ExitStack() as stack:
             clock, traffic = stack.enter_context(simulated_time()), Traffic()
-            settings = settings_for(Path(folder))
+            settings = build_test_settings(Path(folder))
             url = settings.database_url
             if postgres_server:
                 url = stack.enter_context(new_postgres_database(postgres_server))
             keys = {"ballot_keys": build_ballot_key_store(settings), "log_keys": LOG_KEYS}
             database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
-            settle(database, PROVINCE_FILE)
+            set_up_province(database, PROVINCE_FILE)
             bind_plain(database)
-            database.rulebooks.save_rulebooks(rule_packs().packs(), START)
+            database.rulebooks.save_rulebooks(load_rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
             client = Client(**connected.config() | {"data_converter": converter, "interceptors": [traffic]})
             app = application(settings, database, client)

@@ -30,10 +30,10 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.ports.repositories import DocumentStore
 from tests.factories.blanks import MERIT
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.support.acting import act_of
 from tests.support.people import CHAIRMAN, person
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.base import ids
 from workflows.messages import NominationCase
 from workflows.nomination import NominationWorkflow
@@ -97,7 +97,7 @@ class CaseDriver:
     @property
     def repairs(self) -> WorkflowRepairer:
         """Build the service that restarts this office's cases if Temporal has lost them."""
-        return WorkflowRepairer(self.client, self.database, rule_packs(), self.task_queue)
+        return WorkflowRepairer(self.client, self.database, load_rule_packs(), self.task_queue)
 
     async def relay_messages(self) -> None:
         """Deliver every stored message, as the API's relay does once it has waited too long."""
@@ -241,7 +241,7 @@ class CaseDriver:
 
     async def _wait_for_field(self, nominations: str | Sequence[str], name: str, expected: str) -> None:
         for one in [nominations] if isinstance(nominations, str) else nominations:
-            await until(lambda one=one: getattr(self.get_nomination(one), name), lambda now: now == expected)
+            await wait_until(lambda one=one: getattr(self.get_nomination(one), name), lambda now: now == expected)
 
     async def wait_for_workflow_end(self, nomination: str) -> None:
         handle = self.client.get_workflow_handle(f"nomination:{nomination}")
@@ -254,7 +254,7 @@ class CaseDriver:
 
     async def wait_for_notice(self, unit: str, code: str) -> None:
         """Wait until the unit has a notice with this code about its case, and only one."""
-        notice_counts = await until(
+        notice_counts = await wait_until(
             lambda: self.count_notices(self.officer(unit)), lambda notice_counts: notice_counts[code]
         )
         assert notice_counts[code] == 1

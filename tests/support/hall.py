@@ -11,9 +11,9 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published import CAST_TAG
 from tests.factories.blanks import MERIT
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.support.in_process import build_app
 
 LEADER = "truong-khoi"
@@ -59,8 +59,8 @@ class Hall:
 
 async def open_hall(database: Database, folder: Path) -> Hall:
     """The bloc of 2023 on an empty, migrated database, its box just opened."""
-    settle(database)
-    there = Registrar(database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    set_up_province(database)
+    there = Registrar(database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
     app = await build_app(database, folder)
     return Hall(app, database, database.records.get_ballot_view(round_.ballot_id).ballot)

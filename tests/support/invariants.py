@@ -4,8 +4,8 @@ from datetime import UTC, datetime, timedelta
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.invariants import Violation
-from tests.fixtures.province import rule_packs
-from tests.support.waiting import until
+from tests.fixtures.province import load_rule_packs
+from tests.support.waiting import wait_until
 
 
 def list_violations(database: Database) -> list[Violation]:
@@ -16,5 +16,5 @@ def list_violations(database: Database) -> list[Violation]:
 
 async def assert_invariants_hold(database: Database) -> None:
     """Wait until the last signals have arrived and nothing is violated."""
-    database.rulebooks.save_rulebooks(rule_packs().packs(), datetime.now(UTC))  # for the base wages
-    await until(lambda: list_violations(database), lambda found: not found)
+    database.rulebooks.save_rulebooks(load_rule_packs().packs(), datetime.now(UTC))  # for the base wages
+    await wait_until(lambda: list_violations(database), lambda found: not found)

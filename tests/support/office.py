@@ -34,7 +34,7 @@ from tests.factories.blanks import MERIT, blank_decision, blank_sitting
 from tests.support.bloc_driver import BlocDriver
 from tests.support.papers.plain_papers import certificate_of, plain_paperwork, signed_by
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.decision import DecisionWorkflow
 from workflows.messages import DecisionCase, SittingCase
 from workflows.sitting import SittingWorkflow
@@ -215,13 +215,13 @@ class Office(BlocDriver):
         return self.get_sitting(sitting_id).ballot_id
 
     async def wait_for_item_closed(self, sitting_id: str, nomination: str) -> None:
-        await until(
+        await wait_until(
             lambda: self.get_sitting(sitting_id).item_votes,
             lambda votes: any(one.nomination_id == nomination and one.is_closed for one in votes),
         )
 
     async def wait_for_conclusion(self, sitting_id: str) -> Sitting:
-        return await until(lambda: self.get_sitting(sitting_id), lambda one: one.stage == "concluded")
+        return await wait_until(lambda: self.get_sitting(sitting_id), lambda one: one.stage == "concluded")
 
     async def hold_second_ballot(self, chain: str, chair: Actor) -> Receipt:
         """Open a second ballot for one day, as the chair of the bloc or sitting."""

@@ -9,7 +9,7 @@ from typing import Any
 PATIENCE_SECONDS = 60
 
 
-async def until(look: Callable[[], Any], condition: Callable[[Any], object] = bool) -> Any:
+async def wait_until(look: Callable[[], Any], condition: Callable[[Any], object] = bool) -> Any:
     """Poll ``look`` until its result meets ``condition`` (default: is truthy), and return it."""
     give_up_at = time.monotonic() + PATIENCE_SECONDS
     while True:

@@ -68,13 +68,13 @@ from tests.domain.cases import (
     OTHER_UNIT,
     UNIT,
     assignment,
-    bloc_round,
+    build_actor,
+    build_nomination,
+    build_round,
+    build_rulebook,
     decision,
     line,
-    nomination,
-    rulebook,
     sitting,
-    someone,
 )
 from tests.factories.act_samples import prepare_case
 
@@ -83,7 +83,7 @@ WORDING = Wording.load()
 SOMETHING = "so-y-te"
 ASKED = Consultation(SOMETHING, "cong-an-tinh", "Công an tỉnh", "Có vi phạm không?", NOW, NOW)
 CASE = replace(
-    nomination(NominationStage.IN_APPRAISAL),
+    build_nomination(NominationStage.IN_APPRAISAL),
     reason="Lý do",
     due_at=NOW,
     decision_number="1/QĐ",
@@ -104,7 +104,7 @@ def tally(result: LineResult) -> Tally:
 def some(request: type[Request[Any]]) -> Request[Any]:
     """A request with something in every field."""
     given = {one.name: NOW.date() if one.type is date else SOMETHING for one in fields(request) if one.name != "actor"}
-    return request(someone(Role.UNIT_OFFICER), **given)
+    return request(build_actor(Role.UNIT_OFFICER), **given)
 
 
 def after(about, *causes, before=None):
@@ -113,7 +113,7 @@ def after(about, *causes, before=None):
 
 
 def nomination_notices() -> list[Notice]:
-    about = NominationNotices(CASE, NOW, rulebook().escalation_role)
+    about = NominationNotices(CASE, NOW, build_rulebook().escalation_role)
     at_each_stage = [replace(about, case=replace(CASE, stage=stage)) for stage in NominationStage]
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
     later = [row.act for row in OnNomination.procedure.transitions if row.notice]
@@ -141,7 +141,7 @@ def decision_notices() -> list[Notice]:
 def round_notices() -> list[Notice]:
     scored = line(UNIT, self_score="90", cross="89", final="88")
     scored = replace(scored, checker=OTHER_UNIT, cross_checked_by=OTHER_UNIT)
-    round_ = bloc_round(scores=(scored, line(OTHER_UNIT)))
+    round_ = build_round(scores=(scored, line(OTHER_UNIT)))
     round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
     about, voting = RoundNotices(round_, NOW), RoundNotices(replace(round_, stage=RoundStage.BALLOTING), NOW)
     tied = [
@@ -152,7 +152,7 @@ def round_notices() -> list[Notice]:
         *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
         on_round.TakeBackRoundAct,
     )
-    leader, pending = someone(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
+    leader, pending = build_actor(Role.BLOC_LEADER), prepare_case(on_round.RefusePaperCount, round_)
     returned = replace(CASE, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_BLOC)
     openings = [on_round.OpenBallot(leader, NOW, nominations=(returned,), reason=one) for one in ("", "Gấp")]
     return [
@@ -204,7 +204,7 @@ def exemplar_notices():
 
 def assignment_notices():
     entered = replace(assignment(), paper=PaperAssignment("15/QĐ-UBND", NOW.date()))
-    ended = revoke_assignment(entered, Act("k", someone(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
+    ended = revoke_assignment(entered, Act("k", build_actor(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
     for tag in (ENTERED, ENDED):
         step = replace(ended, entry=replace(ended.entry, tag=tag))
         yield from assignments.build_assignment_notices(step, "Vi Thị Hoài An")
@@ -220,15 +220,15 @@ def signer_notices():
 
 def member_notices():
     convened, voting = sitting(SittingStage.CONVENED), sitting(SittingStage.VOTING)
-    step = cases.done(convened, Cancel(someone(Role.COUNCIL_SECRETARY), "Trùng lịch"))
-    entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.paper("other")),))
+    step = cases.apply_request(convened, Cancel(build_actor(Role.COUNCIL_SECRETARY), "Trùng lịch"))
+    entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.build_document("other")),))
     for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
         yield from build_council_member_notices(before, Step(after, step.entry))
 
 
 def substitute_notices():
     facts = {"begins_on": "2026-01-05", "ends_on": "2026-01-09", "in_place_of": "lan"}
-    step = cases.done(sitting(SittingStage.CONVENED), Cancel(someone(Role.COUNCIL_SECRETARY), "x"))
+    step = cases.apply_request(sitting(SittingStage.CONVENED), Cancel(build_actor(Role.COUNCIL_SECRETARY), "x"))
     entry = replace(step.entry, facts=facts)
     people = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
     yield from build_absence_notices(entry, *people)

@@ -21,7 +21,7 @@ from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.locale_formats import format_time_with_weekday
 from suyton.wording.wording import read_message_files
 from tests.domain.case_types import CASE_TYPES
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 ROOT = Path(__file__).parent.parent.parent
 WORDING = Wording.load()
@@ -90,7 +90,7 @@ def test_every_act_in_the_audit_log_has_a_name(language):
     assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
 
 
-AWARDS = [award for pack in rule_packs().packs() for award in pack.awards]
+AWARDS = [award for pack in load_rule_packs().packs() for award in pack.awards]
 
 
 def conditions(award: AwardRule) -> list[Condition]:

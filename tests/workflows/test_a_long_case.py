@@ -22,7 +22,7 @@ from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import UnitName
 from tests.factories.blanks import MERIT
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.paths.unit import store_province
 from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
@@ -136,7 +136,7 @@ def check_unchanged(case: Nomination, proposed_as: Nomination) -> None:
 
 
 async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time_skipping, sqlite_database, tmp_path):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         store_province(office)
         begun = await office.now()
         change = max(in_hanoi(begun), date(2026, 10, 1)) + timedelta(days=30)

@@ -6,7 +6,7 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import BallotClosed
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion, TakeBackSittingAct
 from tests.paths.uncounted import key_file
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 
 async def test_opinions_cannot_change_while_they_are_counted(office):
@@ -17,7 +17,7 @@ async def test_opinions_cannot_change_while_they_are_counted(office):
     await office.cast_votes(office.members[:14], [nomination])
     scan = office.store_file(b"%PDF-1.7 signed")
     await office.send_update(chain, RecordOpinion(office.secretary, absent.account_id, {}, scan, rest=Choice.YES))
-    await until(lambda: office.count_notices(office.standing), lambda told: told["ballot_key_missing"])
+    await wait_until(lambda: office.count_notices(office.standing), lambda told: told["ballot_key_missing"])
     for request in (
         RemoveOpinion(office.secretary, absent.account_id, "Ghi nhầm"),
         TakeBackSittingAct(office.secretary),
@@ -36,7 +36,7 @@ async def test_a_ballot_in_which_a_member_would_count_twice_is_held_again(office
         voters = tuple(one.account_id for one in office.members[1:])
         patch.setattr(office.database.box, "list_voters", lambda _: voters)
         await office.give_opinion(sitting, office.members[14], {nomination: Choice.YES})
-        await until(lambda: office.get_sitting(sitting), lambda one: one.stage == "convened")
+        await wait_until(lambda: office.get_sitting(sitting), lambda one: one.stage == "convened")
     assert office.get_sitting(sitting).tally is None
     assert (await office.count_notices(office.standing))["too_many_votes"] == 1
     await office.recommend_in_council(nomination)

@@ -23,7 +23,7 @@ from suyton.domain.round.score_table import FinalScore
 from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.factories.blanks import MERIT
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import DOSSIER
 from workflows.base import ids
 from workflows.bloc_round import BlocRoundWorkflow
@@ -154,7 +154,7 @@ async def test_a_decision_is_signed_numbered_and_issued(office):
 
 
 async def test_a_missed_deadline_is_escalated_and_approves_nothing(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         handle = office.client.get_workflow_handle_for(NominationWorkflow.run, ids.nomination_workflow_id(nomination))
         due_at = office.get_nomination(nomination).due_at

@@ -9,10 +9,10 @@ from temporalio.service import RPCError
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.base.ids import build_update_id
 
 
@@ -48,7 +48,7 @@ async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, he
         return
     assert isinstance(convened, str)
     await office.wait_for_stage(first, "in_council")
-    agenda = await until(lambda: office.get_sitting(convened).agenda, lambda left: len(left) < 2)
+    agenda = await wait_until(lambda: office.get_sitting(convened).agenda, lambda left: len(left) < 2)
     assert [item.nomination_id for item in agenda] == [first]
 
 
@@ -89,7 +89,7 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
 
 
 async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination, other = await office.create_nominations_at(2, "in_ballot")
         assert await withdraw(office, nomination) == "withdrawn"
         await time_skipping.sleep(timedelta(days=2))  # nobody votes

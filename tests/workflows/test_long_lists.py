@@ -15,7 +15,7 @@ from suyton.domain.sitting.requests import Cancel, Postpone
 from tests.fixtures.offices import build_office, running_worker, terminate_workflows
 from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.invariants import assert_invariants_hold
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.proof
 
@@ -38,7 +38,7 @@ async def appraised(office, *route):
 
 async def assert_progress_reaches(office, chain, placed, total=NAMES):
     expected = PlacingProgress(placed, total)
-    await until(lambda: office.database.records.get_nomination_update_progress(chain), lambda now: now == expected)
+    await wait_until(lambda: office.database.records.get_nomination_update_progress(chain), lambda now: now == expected)
 
 
 def tags(office, name):
@@ -52,7 +52,7 @@ async def accepted(office, chain, count):
         events = (await office.client.get_workflow_handle(chain).fetch_history()).events
         return sum(one.HasField("workflow_execution_update_accepted_event_attributes") for one in events)
 
-    await until(look, lambda found: found == count)
+    await wait_until(look, lambda found: found == count)
 
 
 async def test_a_short_list_is_signalled_before_the_answer(office, held):
@@ -94,7 +94,7 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
         assert await office.count_runs(chain) == 1
         await release(office.client, chain, A.PLACE_ON_AGENDA)
         await assert_progress_reaches(office, chain, NAMES)
-        await until(lambda: office.count_runs(chain), lambda runs: runs > 1)
+        await wait_until(lambda: office.count_runs(chain), lambda runs: runs > 1)
         assert {tags(office, one).count("council:nomination:listed") for one in names} == {1}
         await terminate_workflows(office)
 
@@ -119,9 +119,9 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await office.withdraw(last)
     await office.wait_for_workflow_end(last)
     await office.cast_votes(office.officers, [last])
-    await until(lambda: office.database.records.get_ballot_view(office.round.ballot_id).stage != "open")
+    await wait_until(lambda: office.database.records.get_ballot_view(office.round.ballot_id).stage != "open")
     await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
-    tally = await until(lambda: office.round.tally)
+    tally = await wait_until(lambda: office.round.tally)
     assert last not in {line.nomination_id for line in tally.lines}
     await assert_progress_reaches(office, office.round_chain, NAMES)
 
@@ -140,7 +140,7 @@ async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_fir
         events = (await handle.fetch_history()).events
         return [getattr(one, field) for one in events if one.HasField(field)]
 
-    await until(lambda: list_signalled("workflow_execution_signaled_event_attributes"))
+    await wait_until(lambda: list_signalled("workflow_execution_signaled_event_attributes"))
     await release(office.client, chain, A.AWARD)
     with pytest.raises(AlreadySigned):
         await withdrawal

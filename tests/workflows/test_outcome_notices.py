@@ -7,7 +7,7 @@ from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision,
 from suyton.domain.rules.terms import Station
 from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 
 async def notice_facts(office, code, fact):
@@ -49,6 +49,8 @@ async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_
     for number in (21, 22):
         await office.client.get_workflow_handle(f"decision:{correction}").result()
         await correct_paper_entry(office, correction, number)
-    numbers = await until(lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2)
+    numbers = await wait_until(
+        lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2
+    )
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
     await office.wait_for_notice(FIRST, "award_corrected")

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
 from tests.support.invariants import assert_invariants_hold
 from tests.support.not_run import needs_postgresql
@@ -25,7 +25,7 @@ def played(paths: Mapping[str, Path]) -> Iterator[Any]:
 
 @pytest.mark.parametrize(("path", "database_url"), list(played(PATHS)), indirect=["database_url"])
 async def test_a_case_can_go_this_way(path, dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await path(office)
         await assert_invariants_hold(database)
         assert list(database.records.find_broken_audit_links()) == []
@@ -33,7 +33,7 @@ async def test_a_case_can_go_this_way(path, dev_server, database):
 
 @pytest.mark.parametrize(("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"])
 async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
-    async with running_office(time_skipping, database) as office:
+    async with run_office(time_skipping, database) as office:
         await path(office)
         await assert_invariants_hold(database)
         assert list(database.records.find_broken_audit_links()) == []

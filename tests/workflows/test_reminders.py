@@ -5,16 +5,16 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.sitting.requests import Postpone
-from tests.fixtures.offices import build_office, running_office, running_worker, terminate_workflows
+from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
 from tests.support.case_driver import FIRST
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.messages import RoundCase
 
 pytestmark = pytest.mark.proof
 
 
 async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         sitting, _ = await office.create_sitting_with_nominations()
         await office.record_presence(sitting, office.members[:-1], closes_in=timedelta(days=1))
         await time_skipping.sleep(timedelta(hours=1))
@@ -25,7 +25,7 @@ async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(time_skipp
 
 
 async def test_a_moved_deadline_begins_a_new_wait(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         sitting, _ = await office.create_sitting_with_nominations()
 
         async def postpone_and_wait(by: int, wait: int) -> int:
@@ -49,5 +49,5 @@ async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(time_ski
         assert await office.count_notices(unit) == {}
         case = RoundCase(office.round, office.rulebook)
         await office.start_workflow("BlocRoundWorkflow", office.round_chain, case)
-        await until(lambda: office.count_notices(unit), lambda told: told == {"scores_reminder": 1})
+        await wait_until(lambda: office.count_notices(unit), lambda told: told == {"scores_reminder": 1})
         await terminate_workflows(office)

@@ -7,7 +7,7 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
 from tests.factories.sheets import PROOF, lines, own
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet
 
 CRITERIA, UNITS = 60, 12
@@ -56,7 +56,7 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
 
 
 async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_server, sqlite_database):
-    async with running_office(dev_server, sqlite_database, history_limit_events=12) as office:
+    async with run_office(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
         await adopt_table(office)
         await submit_all_self_sheets(office, 1)

@@ -28,14 +28,14 @@ from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.ballot.published import PublishedPaper, verify_published_count
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
-from tests.api.callers import code, sign_in_client
-from tests.factories.databases import QUICK_HASHER, settle
+from tests.api.callers import read_problem, sign_in_client
+from tests.factories.databases import QUICK_HASHER, set_up_province
 from tests.fixtures.browser import served
-from tests.fixtures.offices import running_office
-from tests.fixtures.service import application, settings_for
+from tests.fixtures.offices import run_office
+from tests.fixtures.service import application, build_test_settings
 from tests.support import dumps
 from tests.support.office import Office
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 KEYS = PayloadKeys({"k1": b"1" * 32})
 VOTERS, BALLOTS = 5, 120
@@ -121,7 +121,7 @@ async def polling(
         Database.connect(database_url, hasher=QUICK_HASHER, ballot_keys=FolderKeys(keys)) as database,
         closing(Traces(spans)) as traces,
     ):
-        settle(database)
+        set_up_province(database)
         traces.trace_sql_statements(database.engine)
         async with _open(dev_server, database, tmp_path, traces) as (office, site):
             yield Polling(office, database, site, caplog, capfd, keys, traces, spans)
@@ -136,12 +136,12 @@ async def _open(
     config["data_converter"] = with_payload_encryption(pydantic_data_converter, KEYS)
     config["interceptors"] = traces.interceptors
     environment = WorkflowEnvironment.from_client(Client(**config))
-    async with running_office(environment, database) as office:
+    async with run_office(environment, database) as office:
         # Who may read a ballot follows from who belongs to the bloc in its year.
         database.organisation.save_bloc(Bloc(office.bloc, "Khối thử nghiệm", "bac-kan"))
         year = BlocYear(office.bloc, 2023, office.units[0], office.units[1], tuple(office.units))
         database.organisation.save_bloc_year(year)
-        app = application(settings_for(folder), database, environment.client)
+        app = application(build_test_settings(folder), database, environment.client)
         traces.trace_requests(app)
         async with (
             served(app, log_config=None, log_level="debug") as url,
@@ -168,13 +168,13 @@ async def refused(polling: Polling, papers: dict[str, Choices]) -> None:
     first, second, *_ = polling.office.units
     whole = dict(papers[first])
     cut_short = dict(islice(whole.items(), 2))
-    assert code(await polling.cast(first, cut_short)) == (422, "paper_incomplete")
-    assert code(await polling.cast(first, whole | {"nobody": "yes"})) == (422, "paper_foreign")
+    assert read_problem(await polling.cast(first, cut_short)) == (422, "paper_incomplete")
+    assert read_problem(await polling.cast(first, whole | {"nobody": "yes"})) == (422, "paper_foreign")
     mangled = whole | {next(iter(whole)): "maybe"}
-    assert code(await polling.cast(first, mangled)) == (422, "request_invalid")
-    assert code(await polling.cast("so-noi-vu", whole)) == (403, "not_on_roll")
+    assert read_problem(await polling.cast(first, mangled)) == (422, "request_invalid")
+    assert read_problem(await polling.cast("so-noi-vu", whole)) == (403, "not_on_roll")
     await put_in(polling, first, papers)
-    assert code(await polling.cast(first, papers[second])) == (409, "already_voted")
+    assert read_problem(await polling.cast(first, papers[second])) == (409, "already_voted")
 
 
 async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> None:
@@ -206,8 +206,8 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
 
     await put_in(polling, office.units[-1], papers)
     for unit in office.units:
-        await until(partial(office.get_stage, office.get_nomination_id(unit)), lambda stage: stage != "in_ballot")
-    assert code(await polling.cast(office.units[0], {})) == (409, "ballot_closed")
+        await wait_until(partial(office.get_stage, office.get_nomination_id(unit)), lambda stage: stage != "in_ballot")
+    assert read_problem(await polling.cast(office.units[0], {})) == (409, "ballot_closed")
 
     # Counted: the opened papers stand in what is published (and so in the database's file, whole),
     # and nowhere else.
@@ -268,7 +268,7 @@ def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_dat
         box.open(ballot, "open", samples.NOW)
         votes = [dict(zip(slate, pattern, strict=True)) for pattern in patterns[:VOTERS]]
         receipts = [
-            box.cast(ballot.id, samples.officer(voter.id), choices, voter.id, samples.NOW)
+            box.cast(ballot.id, samples.build_officer(voter.id), choices, voter.id, samples.NOW)
             for voter, choices in zip(ballot.roll, votes, strict=True)
         ]
         box.close(ballot.id, "close", samples.NOW)

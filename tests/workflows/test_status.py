@@ -1,7 +1,7 @@
 """Each case's workflow reports its status, and the Temporal Web UI shows the same."""
 
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.office import Office
 from workflows.messages import CaseStatus
 
@@ -18,7 +18,7 @@ async def waits_for(office: Office, chain: str) -> tuple[str, str, set[str]]:
 
 
 async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
@@ -60,7 +60,7 @@ async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server,
 
 
 async def test_temporals_own_page_says_it_in_words(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await office.open_round()
         case = await office.propose("ban-dan-toc", FLAG)
         handle = office.client.get_workflow_handle(f"nomination:{case}")

@@ -2,12 +2,12 @@
 
 from suyton.domain.ballot.ballot import Choice
 from tests.factories.blanks import FLAG
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import UNITS
 
 
 async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         merit = [await office.propose(unit) for unit in UNITS[1:]]

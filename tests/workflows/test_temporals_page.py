@@ -9,10 +9,10 @@ import pytest
 from temporalio.client import WorkflowHandle
 
 from suyton.domain.round.bloc_round import build_round_id
-from tests.api.callers import in_days, sign_in_client
-from tests.fixtures.service import running
+from tests.api.callers import format_days_ahead, sign_in_client
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT
 from workflows.schedules import register_attributes_and_schedules
@@ -25,11 +25,11 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
         if is_prepared:
             await register_attributes_and_schedules(server.client)
         async with (
-            running(server.client, tmp_path) as service,
+            run_service(server.client, tmp_path) as service,
             httpx.AsyncClient(base_url=service.base_url, timeout=30) as caller,
         ):
             leader = await sign_in_client(caller, "pho-khoi")
-            opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(30)}
+            opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(30)}
             await leader.do("/rounds", opening, 201)
             name = build_round_id("vhxh", 2024)
             case = server.client.get_workflow_handle(round_workflow_id(name))
@@ -37,12 +37,12 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
             at_scoring = f'EmulationYear = 2024 AND Stage = "scoring" AND WorkflowId = "{case.id}"'
             if is_prepared:
                 counting = partial(server.client.count_workflows, at_scoring)
-                await until(counting, lambda found: found.count == 1)
+                await wait_until(counting, lambda found: found.count == 1)
             opened = json.dumps("bloc:round:opened").encode()
             events = (await case.fetch_history()).events
             assert opened in [event.user_metadata.summary.data for event in events]
             await case.terminate("lost")
-            more_time = {"until": in_days(40), "reason": "Mất điện"}
+            more_time = {"until": format_days_ahead(40), "reason": "Mất điện"}
             done = await leader.act(f"/rounds/{name}/scoring-extension", more_time)
             assert done.is_success, done.text
             await is_named(case, is_found=is_prepared)

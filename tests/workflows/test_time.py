@@ -10,7 +10,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ConsultationOpen, NotAuthorised, WrongStage
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendBallot
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST, UNITS
 from tests.support.office import Office
 from tests.support.people import person
@@ -23,7 +23,7 @@ async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[st
 
 
 async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silence(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         await time_skipping.sleep(timedelta(days=120))
         assert office.get_stage(nomination) == "in_appraisal"
@@ -34,7 +34,7 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
 
 
 async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         request = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
         await office.act_on_nomination(nomination, request)
@@ -51,7 +51,7 @@ async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_c
 
 
 async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         decision = await office.put_in_draft(nomination)
         await time_skipping.sleep(timedelta(days=90))
@@ -64,7 +64,7 @@ async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_dat
 
 
 async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
         await time_skipping.sleep(timedelta(days=30))
         unit = await count_notices(office, Role.UNIT_OFFICER, FIRST)
@@ -74,7 +74,7 @@ async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_s
 
 
 async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_bloc")
         # Long enough that no holidays, wherever the shared clock stands, bring a reminder at once.
         await office.open_ballot(timedelta(days=30))
@@ -91,7 +91,7 @@ async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_da
 
 
 async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sqlite_database):
-    async with running_office(dev_server, sqlite_database, history_limit_events=20) as office:
+    async with run_office(dev_server, sqlite_database, history_limit_events=20) as office:
         nomination = await office.create_nomination_at("in_ballot")
         await office.endorse_in_bloc(nomination)
         first = await office.report_round("the-report")
@@ -133,7 +133,7 @@ async def test_an_act_sent_twice_is_one_act(office):
 
 
 async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round()
         with pytest.raises(WrongStage):
             await office.open_round()

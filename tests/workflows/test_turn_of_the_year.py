@@ -9,13 +9,13 @@ from suyton.domain.decision.issue import get_decision_date, get_signing_date
 from suyton.domain.yearly_table import get_reporting_period
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.money_table import build_prize_money_table
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.papers.samples import OFFICE
 from tests.support.office import Office
 
 
 async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         new_years_eve = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
         new_year = new_years_eve + timedelta(days=1)
@@ -62,7 +62,7 @@ async def _sleep_until(office: Office, at: datetime) -> None:
 
 
 async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_the_new(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         last_day = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
         decision_id = await office.put_in_draft(nomination)

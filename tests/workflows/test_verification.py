@@ -12,7 +12,7 @@ from tests.adapters.persistence import samples
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import plain_paperwork
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION
 from workflows.schedules import register_attributes_and_schedules
@@ -36,7 +36,7 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
         client = server.client
         await asyncio.gather(register_attributes_and_schedules(client), register_attributes_and_schedules(client))
         async with build_worker(client, sqlite_database, plain_paperwork()):
-            found, *_ = await until(sqlite_database.verifications.list_latest_results)
+            found, *_ = await wait_until(sqlite_database.verifications.list_latest_results)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)

@@ -1,7 +1,7 @@
 """A nomination's automatic entries are read back with whoever decided in the other case."""
 
 from suyton.domain.audit import Cause
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.paths.tie import tie_broken_in_the_bloc
 from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
@@ -14,7 +14,7 @@ def causes(office: Office, nomination: str) -> dict[str, Cause | None]:
 
 
 async def test_counts_and_signature_are_reported_with_their_people(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         decision = await office.grant_award(nomination)
         found = causes(office, nomination)
@@ -36,7 +36,7 @@ async def test_counts_and_signature_are_reported_with_their_people(dev_server, d
 
 
 async def test_whoever_broke_a_tie_is_named(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await tie_broken_in_the_bloc(office)
         for unit, tag in ((SECOND, "acclaimed"), (FIRST, "not_acclaimed")):
             cause = causes(office, office.get_nomination_id(unit))[f"bloc:nomination:{tag}"]

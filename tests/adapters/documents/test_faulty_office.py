@@ -7,15 +7,17 @@ import pytest
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import TemplateFailed
-from tests.fixtures.province import rule_packs
-from tests.fixtures.service import settings_for
+from tests.fixtures.province import load_rule_packs
+from tests.fixtures.service import build_test_settings
 from tests.papers.samples import AT, GRANT
 
 
 def test_a_paper_of_a_province_without_an_office_is_refused_and_not_tried_for_ever(tmp_path):
     """Any other error of an activity would be retried, and the signer wait without a word."""
-    settings = replace(settings_for(tmp_path), templates_dir=tmp_path)
+    settings = replace(build_test_settings(tmp_path), templates_dir=tmp_path)
     papers = build_decision_pdf_adapters(settings, FolderStore(tmp_path, 1)).papers
     with pytest.raises(TemplateFailed) as refusal:
-        papers.prepare(replace(GRANT, province_id="nowhere"), rule_packs().select_rulebook_for_year(2023), None, AT)
+        papers.prepare(
+            replace(GRANT, province_id="nowhere"), load_rule_packs().select_rulebook_for_year(2023), None, AT
+        )
     assert refusal.value.facts["template"] == "offices/nowhere.toml"

@@ -19,8 +19,8 @@ from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.process import find_free_port
-from tests.api.callers import in_days, sign_in_client
-from tests.fixtures.service import running, settings_for
+from tests.api.callers import format_days_ahead, sign_in_client
+from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
 
 REASON = "Chờ ông Nguyễn Văn An"
@@ -47,14 +47,17 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
         traces.trace_requests(app)
         traces.trace_sql_statements(database.engine)
 
-    with Database.connect(settings_for(folder).database_url) as database, monitor_process(database, address) as monitor:
+    with (
+        Database.connect(build_test_settings(folder).database_url) as database,
+        monitor_process(database, address) as monitor,
+    ):
         async with running_dev_server() as temporal:
             client = await connect(
                 temporal.client.service_client.config.target_host,
                 runtime=monitor.runtime,
                 interceptors=traces.interceptors,
             )
-            async with running(client, folder, follow) as service:
+            async with run_service(client, folder, follow) as service:
                 async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as caller:
                     await extend_a_round(caller)
                     await caller.get("/health/ready")
@@ -67,9 +70,9 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
 
 async def extend_a_round(caller: httpx.AsyncClient) -> None:
     leader = await sign_in_client(caller, "pho-khoi")
-    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
     opened = await leader.act("/rounds", opening)
-    extension = {"until": in_days(6), "reason": REASON}
+    extension = {"until": format_days_ahead(6), "reason": REASON}
     extended = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     refused = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     response = await leader.ask("/nominations", text=SOUGHT)

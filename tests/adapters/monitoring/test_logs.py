@@ -12,7 +12,7 @@ import pytest
 
 from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, configure_logging
 from suyton.process import CannotStart, check_port_free
-from tests.api.callers import in_days, sign_in_client
+from tests.api.callers import format_days_ahead, sign_in_client
 from tests.fixtures.browser import served
 from tests.support.in_process import build_app
 
@@ -73,7 +73,7 @@ def test_a_persistent_error_is_logged_once_a_minute_with_its_count(written, monk
 async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(without_temporal, capfd):
     leader = await sign_in_client(without_temporal, "pho-khoi")
     configure_logging("INFO", log_format="json")
-    extension = {"until": in_days(6), "reason": "Chờ ông An"}
+    extension = {"until": format_days_ahead(6), "reason": "Chờ ông An"}
     answer = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     lines = [json.loads(line) for line in capfd.readouterr().err.splitlines()]
     (line,) = [one for one in lines if one["event"] == "request.answered"]

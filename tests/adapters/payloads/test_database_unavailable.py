@@ -10,11 +10,11 @@ from sqlalchemy.exc import OperationalError
 from api.schemas.examples import NOMINATION
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from worker import wait_for_database
 from workflows.messages import NominationCase
 
-CASE = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
+CASE = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
 
 
 def fail_statements(database, count):

@@ -15,11 +15,11 @@ from suyton.adapters.temporal.connection import connect
 from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import Subscribe
 from tests.adapters.persistence import samples
-from tests.factories.databases import settle
-from tests.fixtures.province import rule_packs
+from tests.factories.databases import set_up_province
+from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import NO_SERVER
 from tests.fixtures.temporal import running_dev_server
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 
 def environment(folder, database_url, address):
@@ -32,11 +32,11 @@ def environment(folder, database_url, address):
 
 
 def subscribe(database, keys):
-    settle(database)
-    administrator, now = samples.someone("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
+    set_up_province(database)
+    administrator, now = samples.build_actor("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
     request = add_new_webhook_key_pair(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
     case = request.build_subscription("s-1", "bac-kan", now)
-    database.subscriptions.apply_request(case, request, "key", now, rule_packs().packs()[-1])
+    database.subscriptions.apply_request(case, request, "key", now, load_rule_packs().packs()[-1])
 
 
 @pytest.mark.proof
@@ -68,7 +68,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
         promote_newest_key(file)
         uses = "ended workflows: 1, open workflows: 1, schedules: 1, subscriptions: 1"
         expected = (1, f"Key {old} is still needed ({uses}).\n{free}")
-        await until(check, lambda found: found == expected)
+        await wait_until(check, lambda found: found == expected)
 
 
 def test_no_key_is_called_unused_while_temporal_is_unavailable(sqlite_url, tmp_path, capsys):

@@ -26,7 +26,7 @@ from suyton.domain.rules.terms import Citation, PaperForm, Ratio
 from suyton.domain.sitting.requests import Convene
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import BlocYear, Council, Seat
-from tests.domain.cases import rulebook
+from tests.domain.cases import build_rulebook
 from tests.factories.blanks import FLAG, blank_decision, blank_nomination, blank_round, blank_sitting
 from tests.support.acting import act_of
 
@@ -36,34 +36,34 @@ PACK = {"pack_id": "2022", "pack_sha256": "cd" * 32, "pack_reason": "Năm 2023"}
 PAPER = DocumentReference("ab" * 32, 1234, "application/pdf", "tờ trình.pdf", "submission_letter")
 
 
-def later(**span: float) -> datetime:
+def add_to_now(**span: float) -> datetime:
     return NOW + timedelta(**span)
 
 
-def someone(account_id: str, *held: tuple[Role, str]) -> Actor:
+def build_actor(account_id: str, *held: tuple[Role, str]) -> Actor:
     appointments = tuple(Appointment(role, scope, LONG_AGO) for role, scope in held)
     return Actor(account_id, f"Người {account_id}", appointments)
 
 
-def officer(unit_id: str) -> Actor:
-    return someone(unit_id, (Role.UNIT_OFFICER, unit_id))
+def build_officer(unit_id: str) -> Actor:
+    return build_actor(unit_id, (Role.UNIT_OFFICER, unit_id))
 
 
-LEADER = someone("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
-STANDING = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
-CHAIRMAN = someone("chu-tich", (Role.CHAIRMAN, "bac-kan"))
-SIGNER = someone("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
-CLERK = someone("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+LEADER = build_actor("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
+STANDING = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+CHAIRMAN = build_actor("chu-tich", (Role.CHAIRMAN, "bac-kan"))
+SIGNER = build_actor("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
+CLERK = build_actor("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
 ASSIGNMENT = Assignment("a1", "bac-kan", "chu-tich", "pho-chu-tich", LONG_AGO)
 
 
-def act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
+def build_act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
     return Act(key, actor, at, reason)
 
 
-def done(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
+def apply_request(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
     """What a person's request comes to."""
-    return request.validate_and_apply(case, act_of(request, at, key), rulebook())
+    return request.validate_and_apply(case, act_of(request, at, key), build_rulebook())
 
 
 def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
@@ -83,7 +83,7 @@ def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination
 
 
 def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
-    proposing = Act(key, officer(unit_id), NOW, attachments=(PAPER,))
+    proposing = Act(key, build_officer(unit_id), NOW, attachments=(PAPER,))
     return nomination.apply_nomination_act(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
 
 
@@ -114,7 +114,7 @@ def move(database: Database, case: Nomination, what: NominationAct, by: Act, clo
 
 def send_back(database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None) -> Nomination:
     """The same once its bloc's leader has returned it."""
-    back = act("back", LEADER, at, "Thiếu")
+    back = build_act("back", LEADER, at, "Thiếu")
     return move(database, case, NominationAct.RETURN, back, Clock(due_at))
 
 
@@ -129,14 +129,14 @@ def new_round(units: int = 3, year: int = 2023) -> BlocRound:
 
 
 def opened_round(year: int = 2023) -> Step[BlocRound]:
-    return done(new_round(year=year), OpenRound(LEADER), "open")
+    return apply_request(new_round(year=year), OpenRound(LEADER), "open")
 
 
 def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
     lines = tuple(
         replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line for line in round_.scores
     )
-    step = done(round_, ExtendScoring(LEADER, later(days=20), "Chờ điểm"), key)
+    step = apply_request(round_, ExtendScoring(LEADER, add_to_now(days=20), "Chờ điểm"), key)
     return altered(step, scores=lines)
 
 
@@ -144,12 +144,12 @@ def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitti
     seats = tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5))
     name = "Hội đồng Thi đua - Khen thưởng"
     council = Council("hoi-dong-tdkt", name, "bac-kan", "12/QĐ-UBND", seats)
-    agenda, then = tuple(map(candidate, items)), later(days=3)
+    agenda, then = tuple(map(candidate, items)), add_to_now(days=3)
     return blank_sitting(sitting_id, council, NOW, agenda=agenda, meets_at=then, pack_id="2022")
 
 
 def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
-    return done(new_sitting(items, sitting_id), Convene(STANDING), f"{sitting_id}:convene")
+    return apply_request(new_sitting(items, sitting_id), Convene(STANDING), f"{sitting_id}:convene")
 
 
 def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
@@ -160,35 +160,35 @@ def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Dec
         NOW,
         recipients=tuple(Recipient(item.id, item.unit_id, item.unit_name) for item in items),
         signer_name=SIGNER.name,
-        due_at=later(days=15),
+        due_at=add_to_now(days=15),
     )
 
 
 def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Decision]:
-    return done(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
+    return apply_request(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
 
 
 def prepared(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
-    draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, act("", SIGNER, at))
+    draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, build_act("", SIGNER, at))
     rendered = DrawnPaper(draft, names or decision.recipients, PAPER)
-    return done(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
+    return apply_request(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
 
 
 def signed(ready: Decision, at: datetime = NOW) -> Step[Decision]:
     signing = Sign(SIGNER, PAPER, ASSIGNMENT, is_looked_up=True)
-    return done(ready, signing, f"{ready.id}:sign", at)
+    return apply_request(ready, signing, f"{ready.id}:sign", at)
 
 
 def numbered(decision: Decision, at: datetime = NOW) -> Step[Decision]:
-    return done(decision, Number(CLERK), f"{decision.id}:number", at)
+    return apply_request(decision, Number(CLERK), f"{decision.id}:number", at)
 
 
-def filled(decision: Decision) -> Step[Decision]:
-    return decision_issue.record_numbered_paper(decision, PAPER, act(f"{decision.id}:filled", SYSTEM_ACTOR))
+def record_numbered_paper(decision: Decision) -> Step[Decision]:
+    return decision_issue.record_numbered_paper(decision, PAPER, build_act(f"{decision.id}:filled", SYSTEM_ACTOR))
 
 
 def issued(decision: Decision) -> Step[Decision]:
-    return done(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
+    return apply_request(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
 
 
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30", False))
@@ -205,7 +205,7 @@ def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
         roll=tuple(Voter(f"u{n}", f"Đơn vị {n}") for n in range(voters)),
         electorate=voters,
         opens_at=NOW,
-        closes_at=later(days=2),
+        closes_at=add_to_now(days=2),
         secret=True,
         title="Khối Văn hóa - Xã hội",
     )

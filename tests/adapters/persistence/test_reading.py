@@ -15,12 +15,12 @@ from suyton.domain.errors import CursorInvalid, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import act, later, officer
+from tests.adapters.persistence.samples import add_to_now, build_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 
 @pytest.fixture
-def filled(database: Database) -> Database:
+def sample_database(database: Database) -> Database:
     """Seven nominations of 2023 and three of 2024, in two blocs; one is withdrawn."""
     for number in range(10):
         year = 2023 if number < 7 else 2024
@@ -28,7 +28,7 @@ def filled(database: Database) -> Database:
         step = samples.altered(samples.proposed(f"u{number}", year), bloc_id=bloc_id)
         database.cases.record_nomination(step)
         if number == 3:
-            out = act("out", officer("u3"), later(hours=1), "Xin rút")
+            out = build_act("out", build_officer("u3"), add_to_now(hours=1), "Xin rút")
             samples.move(database, step.state, NominationAct.WITHDRAW, out)
     return database
 
@@ -38,17 +38,17 @@ def _units(database: Database, **filters: object) -> list[str]:
     return [item.unit_id for item in found.items]
 
 
-def test_nominations_are_filtered_by_each_field(filled):
-    assert _units(filled, year=2024) == ["u7", "u8", "u9"]
-    assert _units(filled, round_id="2024.vhxh") == ["u7", "u8", "u9"]
-    assert _units(filled, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
-    assert _units(filled, unit_id="u5") == ["u5"]
-    assert _units(filled, award_id="another") == []
-    assert _units(filled, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
+def test_nominations_are_filtered_by_each_field(sample_database):
+    assert _units(sample_database, year=2024) == ["u7", "u8", "u9"]
+    assert _units(sample_database, round_id="2024.vhxh") == ["u7", "u8", "u9"]
+    assert _units(sample_database, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
+    assert _units(sample_database, unit_id="u5") == ["u5"]
+    assert _units(sample_database, award_id="another") == []
+    assert _units(sample_database, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
 
 
-def test_the_latest_year_comes_first(filled):
-    assert _units(filled)[:4] == ["u7", "u8", "u9", "u0"]
+def test_the_latest_year_comes_first(sample_database):
+    assert _units(sample_database)[:4] == ["u7", "u8", "u9", "u0"]
 
 
 @pytest.mark.parametrize("typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"])
@@ -59,39 +59,39 @@ def test_a_name_is_found_however_it_is_typed(database, typed):
 
 
 @pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
-def test_special_sql_characters_are_matched_literally(filled, typed):
-    assert _units(filled, text=typed) == []
-    assert len(_units(filled, text="đơn vị")) == 10
+def test_special_sql_characters_are_matched_literally(sample_database, typed):
+    assert _units(sample_database, text=typed) == []
+    assert len(_units(sample_database, text="đơn vị")) == 10
 
 
-def test_visibility_limits_what_is_read(filled):
-    assert _units(filled, visible_to=Visibility(everything=False)) == []
-    assert _units(filled, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
+def test_visibility_limits_what_is_read(sample_database):
+    assert _units(sample_database, visible_to=Visibility(everything=False)) == []
+    assert _units(sample_database, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
     visibility = Visibility(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
-    assert _units(filled, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
-    assert len(_units(filled, visible_to=Visibility(everything=True))) == 10
+    assert _units(sample_database, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
+    assert len(_units(sample_database, visible_to=Visibility(everything=True))) == 10
 
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
-def test_paging_shows_every_nomination_once(filled, limit):
-    pages = list(iterate_pages(partial(filled.records.list_nominations, NominationFilter(), limit=limit)))
-    assert [item.unit_id for page in pages for item in page] == _units(filled)
+def test_paging_shows_every_nomination_once(sample_database, limit):
+    pages = list(iterate_pages(partial(sample_database.records.list_nominations, NominationFilter(), limit=limit)))
+    assert [item.unit_id for page in pages for item in page] == _units(sample_database)
     assert len(pages) == -(-10 // limit)
 
 
-def test_nominations_are_found_by_their_ids_in_one_query(filled):
-    listed = filled.records.list_nominations(NominationFilter(year=2024)).items
+def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
+    listed = sample_database.records.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
-    assert filled.records.find_nominations_by_id([*ids, "none"]) == {one.id: one for one in listed}
-    assert filled.records.find_nominations_by_id([]) == {}
+    assert sample_database.records.find_nominations_by_id([*ids, "none"]) == {one.id: one for one in listed}
+    assert sample_database.records.find_nominations_by_id([]) == {}
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
-def test_a_cursor_from_elsewhere_is_invalid(filled, cursor):
+def test_a_cursor_from_elsewhere_is_invalid(sample_database, cursor):
     with pytest.raises(CursorInvalid):
-        filled.records.list_nominations(NominationFilter(), cursor)
+        sample_database.records.list_nominations(NominationFilter(), cursor)
     with pytest.raises(CursorInvalid):
-        filled.records.list_audit_entries(HistoryFilter(), cursor)
+        sample_database.records.list_audit_entries(HistoryFilter(), cursor)
 
 
 def _keys(database: Database, **filters: object) -> list[tuple[str, str]]:
@@ -99,19 +99,19 @@ def _keys(database: Database, **filters: object) -> list[tuple[str, str]]:
     return [(hashed.entry.account_id, hashed.entry.key) for hashed in found.items]
 
 
-def test_history_is_filtered_by_each_field(filled):
+def test_history_is_filtered_by_each_field(sample_database):
     chain = samples.new_nomination("u3").chain
-    assert _keys(filled, chain=chain) == [("u3", "k1"), ("u3", "out")]
-    assert _keys(filled, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
-    assert _keys(filled, account_id="u3") == [("u3", "out"), ("u3", "k1")]
-    assert _keys(filled, tag="unit:nomination:withdrawn") == [("u3", "out")]
-    assert _keys(filled, stage="withdrawn") == [("u3", "out")]
-    assert len(_keys(filled, bloc_id="kinh-te")) == 6
-    assert len(_keys(filled, award_id=samples.FLAG)) == 11
-    assert _keys(filled, noun="round") == []
-    assert len(_keys(filled, noun="nomination", before=later(hours=1))) == 10
-    assert _keys(filled, since=later(hours=1)) == [("u3", "out")]
-    assert _keys(filled, since=later(hours=2)) == []
+    assert _keys(sample_database, chain=chain) == [("u3", "k1"), ("u3", "out")]
+    assert _keys(sample_database, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _keys(sample_database, account_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _keys(sample_database, tag="unit:nomination:withdrawn") == [("u3", "out")]
+    assert _keys(sample_database, stage="withdrawn") == [("u3", "out")]
+    assert len(_keys(sample_database, bloc_id="kinh-te")) == 6
+    assert len(_keys(sample_database, award_id=samples.FLAG)) == 11
+    assert _keys(sample_database, noun="round") == []
+    assert len(_keys(sample_database, noun="nomination", before=add_to_now(hours=1))) == 10
+    assert _keys(sample_database, since=add_to_now(hours=1)) == [("u3", "out")]
+    assert _keys(sample_database, since=add_to_now(hours=2)) == []
 
 
 def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
@@ -133,26 +133,26 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
     assert database.records.list_audit_entries(filters, oldest_first=True).items == newest[::-1]
 
 
-def test_visibility_limits_the_history_too(filled):
-    assert _keys(filled, visible_to=Visibility(everything=False)) == []
-    assert len(_keys(filled, visible_to=Visibility(False, unit_ids=("u3",)))) == 2
-    assert len(_keys(filled, visible_to=Visibility(False, round_ids=("2023.vhxh",)))) == 4
-    assert len(_keys(filled, visible_to=Visibility(False, round_ids=("2024.vhxh",)))) == 1
+def test_visibility_limits_the_history_too(sample_database):
+    assert _keys(sample_database, visible_to=Visibility(everything=False)) == []
+    assert len(_keys(sample_database, visible_to=Visibility(False, unit_ids=("u3",)))) == 2
+    assert len(_keys(sample_database, visible_to=Visibility(False, round_ids=("2023.vhxh",)))) == 4
+    assert len(_keys(sample_database, visible_to=Visibility(False, round_ids=("2024.vhxh",)))) == 1
 
 
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
-def test_paging_shows_every_entry_once(filled, chain):
+def test_paging_shows_every_entry_once(sample_database, chain):
     filters = HistoryFilter(chain=chain)
-    pages = iterate_pages(partial(filled.records.list_audit_entries, filters, limit=1))
+    pages = iterate_pages(partial(sample_database.records.list_audit_entries, filters, limit=1))
     entries = [hashed for page in pages for hashed in page]
-    assert tuple(entries) == filled.records.list_audit_entries(filters).items
+    assert tuple(entries) == sample_database.records.list_audit_entries(filters).items
     assert len({hashed.hash for hashed in entries}) == (2 if chain else 11)
 
 
-def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
-    first = filled.records.list_audit_entries(HistoryFilter(), limit=6)
-    filled.cases.record_nomination(samples.proposed("late"))
-    second = filled.records.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
+def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(sample_database):
+    first = sample_database.records.list_audit_entries(HistoryFilter(), limit=6)
+    sample_database.cases.record_nomination(samples.proposed("late"))
+    second = sample_database.records.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
     keys = [(hashed.entry.account_id, hashed.entry.key) for hashed in (*first.items, *second.items)]
     assert len(keys) == len(set(keys)) == 11
 
@@ -178,9 +178,9 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         council = samples.store(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
         signing = samples.store(database, NominationStage.AWAITING_DECISION, f"d{number}")
         sitting = samples.convened((council,), f"s-{number}")
-        database.cases.record_sitting(samples.dated(sitting, later(minutes=number)))
+        database.cases.record_sitting(samples.dated(sitting, add_to_now(minutes=number)))
         draft = samples.drafted((signing,), f"d-{number}")
-        database.cases.record_decision(samples.dated(draft, later(minutes=number)))
+        database.cases.record_decision(samples.dated(draft, add_to_now(minutes=number)))
     sittings = database.records.list_sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
     assert _ids(database.records.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
@@ -221,10 +221,10 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
 
 
 @pytest.mark.parametrize("oldest_first", [False, True])
-def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(filled, oldest_first):
-    case = samples.store(filled, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted")
-    filled.cases.record_decision(samples.drafted((case,), "granted"))
-    read = partial(filled.records.list_audit_entries, oldest_first=oldest_first)
+def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(sample_database, oldest_first):
+    case = samples.store(sample_database, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted")
+    sample_database.cases.record_decision(samples.drafted((case,), "granted"))
+    read = partial(sample_database.records.list_audit_entries, oldest_first=oldest_first)
     chains = ("nomination:2023.", case.chain, "decision:granted")
     expected = [one for one in read(HistoryFilter()).items if one.entry.chain.startswith(chains)]
     assert {one.entry.chain.partition(":")[0] for one in expected} == {"nomination", "decision"}

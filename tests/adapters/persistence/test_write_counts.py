@@ -12,8 +12,8 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, officer
-from tests.fixtures.province import rule_packs
+from tests.adapters.persistence.samples import NOW, build_officer
+from tests.fixtures.province import load_rule_packs
 from tests.support.statements import sent_to
 
 SAMPLE_PACK = {name: samples.PACK[name] for name in ("pack_id", "pack_sha256")}
@@ -30,17 +30,17 @@ def notices_to(*units):
 
 
 def count_notices(database, unit):
-    return len(database.records.list_notices(officer(unit), NOW).items)
+    return len(database.records.list_notices(build_officer(unit), NOW).items)
 
 
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
     record = database.cases.record_nomination
-    database.rulebooks.save_rulebooks([replace(rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
+    database.rulebooks.save_rulebooks([replace(load_rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
     samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
     proposed = samples.proposed()
     final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
     assert count(database, record, proposed) == 8 + final_check
-    placing = samples.act("placed", SYSTEM_ACTOR)
+    placing = samples.build_act("placed", SYSTEM_ACTOR)
     placed = nomination.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5
     assert count(database, record, placed) == 3, "sent again, it only finds its receipt"
@@ -59,8 +59,8 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
     record = database.cases.record_round
     opened = samples.opened_round()
     record(opened)
-    first = samples.done(opened.state, SubmitSelfScore(officer("u0"), "u0", Decimal(90)), "first")
-    second = samples.done(first.state, SubmitSelfScore(officer("u1"), "u1", Decimal(90)), "second")
+    first = samples.apply_request(opened.state, SubmitSelfScore(build_officer("u0"), "u0", Decimal(90)), "first")
+    second = samples.apply_request(first.state, SubmitSelfScore(build_officer("u1"), "u1", Decimal(90)), "second")
     alone = count(database, record, first)
     assert alone == 7
     assert count(database, record, second, (), notices_to("u0", "u1", "u2")) == alone + 1

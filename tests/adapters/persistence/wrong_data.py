@@ -31,7 +31,7 @@ from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import CLERK, NOW, STANDING
 from tests.factories.blanks import MERIT, pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 TODAY = NOW.astimezone(HANOI).date()
 PERSON = "p-tam"
@@ -43,8 +43,8 @@ class Awards:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        self.rulebook = rule_packs().select_rulebook_for_year(2023)
-        database.rulebooks.save_rulebooks(rule_packs().packs(), samples.LONG_AGO)
+        self.rulebook = load_rule_packs().select_rulebook_for_year(2023)
+        database.rulebooks.save_rulebooks(load_rule_packs().packs(), samples.LONG_AGO)
 
     def case(self, case_id: str) -> Nomination:
         return self.database.records.get_nomination(case_id)
@@ -99,13 +99,13 @@ class Awards:
         return issued
 
     def _record(self, decision: Decision, request: Draft | IssueOnPaper) -> Decision:
-        at = samples.later(minutes=int(decision.id.partition("-")[2]))
+        at = samples.add_to_now(minutes=int(decision.id.partition("-")[2]))
         step = request.validate_and_apply(decision, Act(uuid4().hex, request.actor, at), self.rulebook)
         return self.database.cases.record_decision(step).decision
 
     def signal(self, acts: Iterable[AddressedAct]) -> None:
         for case_id, body in acts:
-            act = Act(body.key, SYSTEM_ACTOR, samples.later(hours=1), body.reason)
+            act = Act(body.key, SYSTEM_ACTOR, samples.add_to_now(hours=1), body.reason)
             step = record_act_from_other_case(self.case(case_id), body, act, self.rulebook)
             self.database.cases.record_nomination(step)
             if step.state.is_closed:
@@ -124,7 +124,7 @@ class Awards:
         *,
         tag: str = "office:act:taken_back",
         by: Actor = SYSTEM_ACTOR,
-        at: datetime = samples.later(hours=2),
+        at: datetime = samples.add_to_now(hours=2),
         stages: tuple[str, str] = ("", ""),
         **facts: str,
     ) -> None:

@@ -17,7 +17,7 @@ from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, 
 from suyton.domain.rules.own import AwardAdviser, OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.terms import AwardCategory, Citation, CommendationKind, SubjectKind
 from tests.domain import cases
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 TODAY, PERSON = date(2026, 12, 1), SubjectKind.INDIVIDUAL
 SOURCE = Citation("Quyết định 71/2026/QĐ-UBND Điều 3", confirmed=True)
@@ -62,7 +62,7 @@ def load_file(tmp_path, text):
 
 
 def apply(own):
-    return rule_packs().proposed("", own, TODAY).packs()[-1]
+    return load_rule_packs().proposed("", own, TODAY).packs()[-1]
 
 
 @pytest.fixture(scope="module")
@@ -169,7 +169,7 @@ def test_a_proposal_that_no_evidence_can_mend_is_refused_at_once(rulebook, parti
 
 
 def test_a_second_grant_of_a_once_only_award_is_a_violation_of_the_later_case():
-    case, repeats = cases.nomination(), [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
+    case, repeats = cases.build_nomination(), [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
     day = timedelta(days=1)
     assert not list(verify_awarded_once(case, repeats, {"b": case.stage_since + day}))
     assert [one.invariant for one in verify_awarded_once(case, repeats, {"b": case.stage_since - day})] == ["once_only"]

@@ -8,9 +8,9 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import Unknown
 from suyton.domain.rules.edition import Stated, get_edition, list_edition_differences
 from suyton.wording import LANGUAGES, Wording
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
-PACKS = rule_packs()
+PACKS = load_rule_packs()
 EDITIONS = PACKS.list_editions()
 ELSEWHERE = RulePacks.load(overlay="son-ha").list_editions()
 """Those of the province that overrides what can be overridden."""

@@ -4,7 +4,7 @@ import re
 
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.quotation import read_cited_text
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.support.rows import each_of
 
 LAW = "Luật 06/2022/QH15"
@@ -18,7 +18,7 @@ def _quotations(pack: Pack) -> list[tuple[str, str]]:
 
 QUOTED = {
     f"pack {pack.id}, {source}: {phrase}": (source, phrase)
-    for pack in rule_packs().list_source_packs()
+    for pack in load_rule_packs().list_source_packs()
     for source, phrase in _quotations(pack)
     if source.startswith(LAW)
 }
@@ -38,7 +38,7 @@ def test_every_order_and_medal_of_the_law_can_be_asked_for():
         for one in re.findall(r"hạng \w+", classes) or [""]
     ]
     assert len(listed) == 26
-    for rulebook in rule_packs().packs()[1:]:
+    for rulebook in load_rule_packs().packs()[1:]:
         assert sorted(rulebook.award("state_order").orders) == sorted(listed)
 
 
@@ -47,6 +47,6 @@ def test_the_packs_cite_the_law_at_all():
 
 
 def test_the_law_came_into_force_on_the_day_its_pack_begins():
-    day = next(pack.valid_from for pack in rule_packs().list_source_packs() if pack.id == "2024-01")
+    day = next(pack.valid_from for pack in load_rule_packs().list_source_packs() if pack.id == "2024-01")
     words = f"{day.day:02} tháng {day.month:02} năm {day.year}"
     assert words in read_cited_text(f"{LAW} Điều 94 khoản 1")

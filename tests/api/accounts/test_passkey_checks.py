@@ -15,7 +15,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import get_request_name
 from suyton.domain.round.sheets import SHEET_REQUESTS
 from tests.adapters.persistence import samples
-from tests.api.callers import API, ApiClient, Json, code, fresh_key, sign_in_client
+from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.factories.act_samples import list_acts
 from tests.fixtures.province import PASSWORD
 
@@ -38,12 +38,12 @@ class Visitor:
             connection.execute(statement, {"at": datetime.now(UTC) - ago})
 
     async def act(self, path: str, body: Json) -> httpx.Response:
-        headers = {"Idempotency-Key": fresh_key(), "X-CSRF-Token": self._csrf}
+        headers = {"Idempotency-Key": make_unique_key(), "X-CSRF-Token": self._csrf}
         return await self.client.post(API + path, json=body, headers=headers)
 
     async def send(self, path: str, fields: Mapping[str, object]) -> httpx.Response:
         sent = {name: typed(value) for name, value in fields.items()}
-        own = {"csrf": self._csrf, "key": fresh_key(), "act": path.rpartition("/")[2]}
+        own = {"csrf": self._csrf, "key": make_unique_key(), "act": path.rpartition("/")[2]}
         return await self.client.post(path, data={**sent, **own})
 
 
@@ -103,7 +103,7 @@ def page_of(request: type) -> str:
 def asks_for_key(answer: httpx.Response) -> bool:
     if answer.status_code == 303:
         return answer.headers["location"].startswith("/prove")
-    return "application/problem" in answer.headers["content-type"] and code(answer) == (403, "key_needed")
+    return "application/problem" in answer.headers["content-type"] and read_problem(answer) == (403, "key_needed")
 
 
 @pytest.mark.parametrize("noun", PLACES)
@@ -127,7 +127,7 @@ async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor
     pages = ("/people?only=waiting", f"/people/{NEW['login']}")
     assert all([link in (await visitor.client.get(page)).text for page in pages])
     visitor.age_passkey_check(timedelta(minutes=31))
-    assert code(await visitor.client.get(url)) == (403, "key_needed")
+    assert read_problem(await visitor.client.get(url)) == (403, "key_needed")
     for page in pages:
         page_html = (await visitor.client.get(page)).text
         assert "/join/" not in page_html
@@ -142,7 +142,7 @@ async def test_a_token_that_only_reads_gets_no_link(without_temporal):
     await keeper.act("/people", NEW)
     path = f"/people/{NEW['login']}/link"
     assert (await keeper.ask(path)).status_code == 200
-    assert code(await reader.ask(path)) == (403, "token_reads_only")
+    assert read_problem(await reader.ask(path)) == (403, "token_reads_only")
 
 
 async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
@@ -158,5 +158,5 @@ async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_op
         answer = await without_temporal.post("/account/keys", data=typed | {"secret": secret})
         assert answer.status_code == status, answer.text
     assert sqlite_database.passkeys.has_passkey(KEEPER["login"])
-    assert code(await before.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await before.ask("/me")) == (401, "not_signed_in")
     assert (await without_temporal.get(f"{API}/me")).status_code == 200

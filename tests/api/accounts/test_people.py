@@ -9,7 +9,7 @@ from suyton.__main__ import run
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.names import slugify_name
-from tests.api.callers import API, ApiClient, code, sign_in_client
+from tests.api.callers import API, ApiClient, read_problem, sign_in_client
 
 LAN = {
     "login": "nguyen.thi.lan",
@@ -41,7 +41,7 @@ async def link(keeper: ApiClient) -> str:
 
 async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(without_temporal, admin, sqlite_database):
     await admin.do_twice("/people", LAN, 201)
-    assert code(await admin.act("/people", LAN)) == (409, "login_taken")
+    assert read_problem(await admin.act("/people", LAN)) == (409, "login_taken")
     assert (await token(without_temporal, "")).status_code == 401
 
     url = await link(admin)
@@ -50,7 +50,7 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(with
     path = url[url.index("/join/") :]
     again = {"act": "join", "password": PASSWORD * 2, "again": PASSWORD * 2}
     assert (await without_temporal.post(path, data=again)).status_code == 409, "a link works once"
-    assert code(await admin.ask(f"{HERE}/link")) == (404, "unknown")
+    assert read_problem(await admin.ask(f"{HERE}/link")) == (404, "unknown")
 
     without_temporal.cookies.clear()
     me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
@@ -65,8 +65,8 @@ async def test_a_renewed_password_ends_the_old_one_and_every_session(without_tem
     without_temporal.cookies.clear()
     me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
     await admin.do(f"{HERE}/access", WHY)
-    assert code(await me.ask("/me")) == (401, "not_signed_in")
-    assert code(await token(without_temporal, PASSWORD)) == (401, "sign_in_refused")
+    assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await token(without_temporal, PASSWORD)) == (401, "sign_in_refused")
     assert await joins(without_temporal, await link(admin), PASSWORD + " mới") == 303
 
 
@@ -74,21 +74,21 @@ async def test_offices_are_given_and_end_and_who_has_left_does_nothing(without_t
     await admin.act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
     await admin.do(f"{HERE}/offices", clerk)
-    assert code(await admin.act(f"{HERE}/offices", clerk)) == (409, "office_held")
+    assert read_problem(await admin.act(f"{HERE}/offices", clerk)) == (409, "office_held")
     unknown = {**clerk, "office": "records_clerk/ca-mau"}
-    assert code(await admin.act(f"{HERE}/offices", unknown)) == (422, "office_unknown")
+    assert read_problem(await admin.act(f"{HERE}/offices", unknown)) == (422, "office_unknown")
     process = {**clerk, "office": "process/bac-kan"}
-    assert code(await admin.act(f"{HERE}/offices", process)) == (422, "office_unknown")
+    assert read_problem(await admin.act(f"{HERE}/offices", process)) == (422, "office_unknown")
     ended = {"office": clerk["office"], **WHY}
     await admin.do(f"{HERE}/relief", ended)
-    assert code(await admin.act(f"{HERE}/relief", ended)) == (409, "office_not_held")
+    assert read_problem(await admin.act(f"{HERE}/relief", ended)) == (409, "office_not_held")
 
     await joins(without_temporal, await link(admin))
     without_temporal.cookies.clear()
     me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
     assert (await admin.act(f"{HERE}/dismissal", WHY)).json()["stage"] == "gone"
-    assert code(await me.ask("/me")) == (401, "not_signed_in")
-    assert code(await admin.act(f"{HERE}/offices", clerk)) == (409, "wrong_stage")
+    assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await admin.act(f"{HERE}/offices", clerk)) == (409, "wrong_stage")
     assert (await admin.act(f"{HERE}/return", WHY)).json()["stage"] == "at_work"
     people = await admin.read_list("/people")
     (lan,) = (one for one in people if one["id"] == LAN["login"])
@@ -103,9 +103,9 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin,
     heir = {"office": LAN["office"], "account_id": "van-thu"}
     leaves = {**WHY, "last_day": f"{last}", "successors": [heir]}
     foreign = {**leaves, "successors": [{**heir, "account_id": "nobody"}]}
-    assert code(await admin.act(f"{HERE}/dismissal", foreign)) == (404, "unknown")
+    assert read_problem(await admin.act(f"{HERE}/dismissal", foreign)) == (404, "unknown")
     not_theirs = {**leaves, "successors": [{**heir, "office": "chairman/bac-kan"}]}
-    assert code(await admin.act(f"{HERE}/dismissal", not_theirs)) == (409, "office_not_held")
+    assert read_problem(await admin.act(f"{HERE}/dismissal", not_theirs)) == (409, "office_not_held")
     await admin.do_twice(f"{HERE}/dismissal", leaves)
 
     def holds(account_id: str, at: datetime) -> bool:
@@ -131,13 +131,13 @@ async def test_a_new_chairman_takes_the_place_of_the_one_before(admin, sqlite_da
 async def test_an_auditor_stands_in_for_nobody(admin):
     absence = {"begins_on": "2026-01-01", "ends_on": "2099-01-01", **WHY}
     auditor = await admin.act("/people/van-thu/absences", {**absence, "substitute": "kiem-toan"})
-    assert code(auditor) == (422, "substitute_unfit")
+    assert read_problem(auditor) == (422, "substitute_unfit")
 
 
 async def test_nobody_manages_their_own_account(admin):
     office = {"office": "chairman/bac-kan", "begins_on": "2026-01-01"}
-    assert code(await admin.act("/people/quan-tri/offices", office)) == (403, "own_account")
-    assert code(await admin.act("/people/quan-tri/dismissal", WHY)) == (403, "own_account")
+    assert read_problem(await admin.act("/people/quan-tri/offices", office)) == (403, "own_account")
+    assert read_problem(await admin.act("/people/quan-tri/dismissal", WHY)) == (403, "own_account")
 
 
 READERS = ("so-noi-vu", "thu-ky", "uy-vien-01", "chu-tich", "pho-chu-tich", "van-thu", "kiem-toan")
@@ -149,19 +149,19 @@ async def test_only_an_administrator_manages_accounts(without_temporal, admin, l
     await admin.act("/people", LAN)
     other = await sign_in_client(without_temporal, login)
     assert (await other.ask("/people")).status_code == (200 if login in READERS else 404)
-    assert code(await other.ask(f"{HERE}/link")) == (404, "unknown")
-    assert code(await other.act("/people", LAN)) == (403, "not_authorised")
-    assert code(await other.act(f"{HERE}/access", WHY)) == (404, "unknown")
+    assert read_problem(await other.ask(f"{HERE}/link")) == (404, "unknown")
+    assert read_problem(await other.act("/people", LAN)) == (403, "not_authorised")
+    assert read_problem(await other.act(f"{HERE}/access", WHY)) == (404, "unknown")
 
 
 async def test_one_changes_ones_own_password_with_the_present_one(without_temporal, unit):
     wrong = {"password": "không phải", "new_password": PASSWORD}
-    assert code(await unit.act("/me/password", wrong)) == (401, "sign_in_refused")
+    assert read_problem(await unit.act("/me/password", wrong)) == (401, "sign_in_refused")
     present = {"password": "suyton-demo", "new_password": "ban-dan-toc-2026"}
-    assert code(await unit.act("/me/password", present)) == (422, "password_known")
+    assert read_problem(await unit.act("/me/password", present)) == (422, "password_known")
     stolen = await sign_in_client(without_temporal, "ban-dan-toc")
     await unit.do("/me/password", {**present, "new_password": PASSWORD}, 204)
-    assert code(await stolen.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await stolen.ask("/me")) == (401, "not_signed_in")
     assert (await unit.ask("/me")).status_code == 200, "whoever changes it goes on"
     await sign_in_client(without_temporal, "ban-dan-toc", PASSWORD)  # the new one opens
 
@@ -172,22 +172,22 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit,
     for name in communes:
         founded = {"name": name, "decision_number": "1654/NQ-UBTVQH15"}
         await office.do("/units", founded, 201)
-        assert code(await office.act("/units", founded)) == (409, "name_taken")
+        assert read_problem(await office.act("/units", founded)) == (409, "name_taken")
     bloc = {"name": "Khối thi đua các xã"}
     await office.do("/blocs", bloc, 201)
-    assert code(await office.act("/blocs", bloc)) == (409, "name_taken")
+    assert read_problem(await office.act("/blocs", bloc)) == (409, "name_taken")
     ids = [slugify_name(name) for name in communes]
     leaders = {"leader_unit_id": ids[0], "deputy_unit_id": ids[1], "member_unit_ids": ids}
     path = "/blocs/khoi-thi-dua-cac-xa/years/2026/leaders"
     taken = {**leaders, "member_unit_ids": [*ids, "ban-dan-toc"]}
     await office.do(path, leaders)
-    assert code(await office.act(path.replace("2026", "2023"), taken)) == (409, "member_elsewhere")
+    assert read_problem(await office.act(path.replace("2026", "2023"), taken)) == (409, "member_elsewhere")
 
     assert (await admin.act("/people", {**LAN, "office": f"unit_officer/{ids[0]}"})).is_success
     lan = sqlite_database.accounts.get_actor(LAN["login"])
     assert lan.holds(Role.BLOC_LEADER, "khoi-thi-dua-cac-xa/2026", datetime.now(UTC))
-    assert code(await unit.act("/units", {"name": "x", "decision_number": "1"}))[0] == 403
-    assert code(await unit.act("/blocs", {"name": "x"}))[0] == 403
+    assert read_problem(await unit.act("/units", {"name": "x", "decision_number": "1"}))[0] == 403
+    assert read_problem(await unit.act("/blocs", {"name": "x"}))[0] == 403
 
 
 async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
@@ -207,7 +207,7 @@ async def test_a_name_that_nobody_can_read_is_refused(office, admin):
             await office.act("/blocs", {"name": name}),
             await office.act("/units", {"name": name, "decision_number": "1"}),
         ]
-        assert [code(one) for one in answers] == [(422, "request_invalid")] * 3
+        assert [read_problem(one) for one in answers] == [(422, "request_invalid")] * 3
     await admin.do("/people/van-thu/name", {"name": " Lan\u202e "})
     people = await admin.read_list("/people")
     assert "Lan" in {one["name"] for one in people}

@@ -8,11 +8,11 @@ import httpx
 import pytest
 
 from suyton.adapters.persistence.accounts.credentials import Credentials
-from tests.api.callers import API, ApiClient, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import API, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.province import PASSWORD
 
 UNIT = {"login": "ban-dan-toc", "password": PASSWORD}
-ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1)}
+ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1)}
 
 
 async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(without_temporal):
@@ -23,12 +23,12 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(w
     me = (await without_temporal.get(f"{API}/me")).json()
     assert me["account"]["login"] == "chu-tich"
     assert [one["role"] for one in me["appointments"]] == ["chairman"]
-    headers = {"Idempotency-Key": fresh_key()}
+    headers = {"Idempotency-Key": make_unique_key()}
     url = f"{API}/assignments"
     bare = await without_temporal.post(url, json=ASSIGNMENT, headers=headers)
-    assert code(bare) == (403, "csrf_missing")
+    assert read_problem(bare) == (403, "csrf_missing")
     wrong = headers | {"X-CSRF-Token": "guessed"}
-    assert code(await without_temporal.post(url, json=ASSIGNMENT, headers=wrong)) == (403, "csrf_missing")
+    assert read_problem(await without_temporal.post(url, json=ASSIGNMENT, headers=wrong)) == (403, "csrf_missing")
     right = headers | {"X-CSRF-Token": opened.json()["csrf"]}
     done = await without_temporal.post(url, json=ASSIGNMENT, headers=right)
     assert done.status_code == 201, done.text
@@ -40,7 +40,7 @@ async def test_signing_out_ends_the_session_in_the_records_too(without_temporal)
     headers = {"X-CSRF-Token": opened.json()["csrf"]}
     assert (await without_temporal.delete(f"{API}/session", headers=headers)).status_code == 204
     without_temporal.cookies.set("suyton_session", cookie)
-    assert code(await without_temporal.get(f"{API}/me")) == (401, "not_signed_in")
+    assert read_problem(await without_temporal.get(f"{API}/me")) == (401, "not_signed_in")
 
 
 @pytest.mark.parametrize("login", ["BAN-DAN-TOC", " Ban-Dan-Toc "])
@@ -53,7 +53,7 @@ async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(without_tem
     url = f"{API}/session"
     wrong = await without_temporal.post(url, json=UNIT | {"password": "no"})
     nobody = await without_temporal.post(url, json=UNIT | {"login": "nobody"})
-    assert code(wrong) == code(nobody) == (401, "sign_in_refused")
+    assert read_problem(wrong) == read_problem(nobody) == (401, "sign_in_refused")
     assert wrong.json() == nobody.json()
 
 
@@ -65,7 +65,7 @@ async def test_a_token_admits_an_api_client_until_it_is_revoked(without_temporal
     url = f"{API}/tokens/{known[0]['id']}"
     given_back = await without_temporal.delete(url, headers=unit.headers)
     assert given_back.status_code == 204
-    assert code(await unit.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await unit.ask("/me")) == (401, "not_signed_in")
 
 
 async def test_nobody_revokes_another_persons_token(without_temporal):
@@ -74,7 +74,7 @@ async def test_nobody_revokes_another_persons_token(without_temporal):
     token_id = (await unit.read_list("/tokens"))[0]["id"]
     url = f"{API}/tokens/{token_id}"
     answer = await without_temporal.delete(url, headers=other.headers)
-    assert code(answer) == (404, "unknown")
+    assert read_problem(answer) == (404, "unknown")
     assert (await unit.ask("/me")).status_code == 200
 
 
@@ -100,7 +100,7 @@ async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
 async def test_after_some_wrong_passwords_even_the_right_one_must_wait(without_temporal):
     assert await guessed(without_temporal, HEARD) == {401: HEARD}
     answer = await without_temporal.post(f"{API}/session", json=UNIT)
-    assert code(answer) == (429, "too_many_attempts")
+    assert read_problem(answer) == (429, "too_many_attempts")
     assert 0 < int(answer.headers["retry-after"]) <= 60
     typed = await without_temporal.post("/sign-in", data=UNIT)
     assert typed.status_code == 429, "the pages' door rests with the API's"
@@ -204,7 +204,7 @@ async def test_a_token_that_only_reads_does_no_act(without_temporal):
     answer = await without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(without_temporal, answer.json()["token"])
     assert (await reader.ask("/me")).status_code == 200
-    assert code(await reader.act("/movements", {})) == (403, "token_reads_only")
+    assert read_problem(await reader.act("/movements", {})) == (403, "token_reads_only")
     (token,) = await reader.read_list("/tokens")
     assert token["used_at"], "its owner sees when it was last used"
 
@@ -214,4 +214,4 @@ async def test_a_read_only_token_may_run_a_what_if_query(without_temporal):
     credentials = {"login": "so-y-te", "password": PASSWORD, "name": "t", "reads_only": True}
     answer = await without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(without_temporal, answer.json()["token"])
-    assert code(await reader.act("/what-if", {}))[0] == 422
+    assert read_problem(await reader.act("/what-if", {}))[0] == 422

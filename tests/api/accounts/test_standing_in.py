@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, start_of_day
-from tests.api.callers import ApiClient, Json, code, sign_in_client
+from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()
 AWAY = {
@@ -27,7 +27,7 @@ async def offices(person: ApiClient) -> list[Json]:
 
 async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_temporal, office, auditor, admin):
     other = await sign_in_client(without_temporal, "so-y-te")
-    assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
+    assert read_problem(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
     await office.do("/people/so-noi-vu/absences", AWAY)
 
     launched = await other.do("/movements", MOVEMENT, 201)
@@ -37,7 +37,7 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(withou
 
     await office.do("/people/so-noi-vu/absences/end", {})
     again = MOVEMENT | {"name": "Cải cách hành chính"}
-    assert code(await other.act("/movements", again)) == (403, "not_authorised")
+    assert read_problem(await other.act("/movements", again)) == (403, "not_authorised")
 
 
 async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(without_temporal, auditor):
@@ -53,7 +53,7 @@ async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_
 async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await admin.act(f"/people/{alone}/absences", AWAY)
-        assert code(refused) == (409, "nothing_to_pass_on"), alone
+        assert read_problem(refused) == (409, "nothing_to_pass_on"), alone
     await admin.do("/people/van-thu/absences", AWAY)
     other = await sign_in_client(without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
@@ -72,10 +72,10 @@ async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(withou
 async def test_only_oneself_and_the_administrator_enter_an_absence(without_temporal, admin):
     other_user = await sign_in_client(without_temporal, "ban-dan-toc")
     refused = await other_user.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
-    assert code(refused) == (404, "unknown"), "nobody learns who signs in by which name"
+    assert read_problem(refused) == (404, "unknown"), "nobody learns who signs in by which name"
     for unfit in ("van-thu", "nobody"):
         refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": unfit})
-        assert code(refused) == (422, "substitute_unfit")
+        assert read_problem(refused) == (422, "substitute_unfit")
 
 
 def days(first: int, last: int) -> Json:
@@ -90,13 +90,13 @@ def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
 
 async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
     refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": "quan-tri"})
-    assert code(refused) == (403, "own_substitute")
+    assert read_problem(refused) == (403, "own_substitute")
     assert {one["role"] for one in await offices(admin)} == {"administrator"}
 
 
 async def test_nobody_names_the_administrator_as_their_substitute(office):
     refused = await office.act("/people/so-noi-vu/absences", AWAY | {"substitute": "quan-tri"})
-    assert code(refused) == (422, "substitute_unfit")
+    assert read_problem(refused) == (422, "substitute_unfit")
 
 
 async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(without_temporal, admin, office):
@@ -127,7 +127,7 @@ async def test_only_overlapping_absences_replace_each_other(admin, sqlite_databa
 
 async def test_a_substitute_who_is_absent_too_is_refused(admin):
     await admin.do("/people/so-y-te/absences", AWAY | days(2, 4) | {"substitute": "ban-dan-toc"})
-    assert code(await admin.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
+    assert read_problem(await admin.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
     await admin.do("/people/van-thu/absences", AWAY | days(0, 1))
 
 

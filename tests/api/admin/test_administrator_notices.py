@@ -18,9 +18,9 @@ from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.adapters.temporal.connection import connect
 from suyton.domain.email_preferences import EmailPreferences
 from tests.adapters.persistence import samples
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.fixtures.province import actor
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
 
@@ -29,8 +29,8 @@ MONDAY = date(2026, 3, 2)
 
 @pytest.fixture
 async def app(sqlite_database, tmp_path):
-    settle(sqlite_database)
-    return application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    set_up_province(sqlite_database)
+    return application(build_test_settings(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
 
 
 @pytest.fixture

@@ -11,45 +11,45 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
 from tests.adapters.documents.uploads.test_scans import photo
-from tests.api.callers import API, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import API, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
-ASSIGNMENT_BODY = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1), "valid_to": in_days(30)}
+ASSIGNMENT_BODY = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1), "valid_to": format_days_ahead(30)}
 
 
 async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(without_temporal, sqlite_database):
     for login in ("pho-chu-tich", "so-noi-vu", "quan-tri", "ban-dan-toc"):
         person = await sign_in_client(without_temporal, login)
-        assert code(await person.act("/assignments", ASSIGNMENT_BODY)) == (403, "not_authorised"), login
+        assert read_problem(await person.act("/assignments", ASSIGNMENT_BODY)) == (403, "not_authorised"), login
         nobody = ASSIGNMENT_BODY | {"signer_id": "nobody"}
-        assert code(await person.act("/assignments", nobody)) == (403, "not_authorised"), login
+        assert read_problem(await person.act("/assignments", nobody)) == (403, "not_authorised"), login
     chairman = await sign_in_client(without_temporal, "chu-tich")
-    assert code(await chairman.act("/assignments", nobody)) == (404, "unknown")
+    assert read_problem(await chairman.act("/assignments", nobody)) == (404, "unknown")
     neighbour = Province("cao-bang", "Cao Bằng", "snv-cb", "Sở Nội vụ Cao Bằng", "hd-cb")
     sqlite_database.organisation.save_province(neighbour)
     sqlite_database.accounts.save_account(Account("lan", "lan", "Lan"), None)
     appointment = Appointment(Role.VICE_CHAIRMAN, "cao-bang", datetime(2020, 1, 1, tzinfo=UTC))
     sqlite_database.accounts.add_appointment("lan", appointment)
     elsewhere = await chairman.act("/assignments", ASSIGNMENT_BODY | {"signer_id": "lan"})
-    assert code(elsewhere) == (404, "unknown"), "as if there were no such account"
+    assert read_problem(elsewhere) == (404, "unknown"), "as if there were no such account"
     before = len(await chairman.read_list("/assignments"))
     given = await chairman.do_twice("/assignments", ASSIGNMENT_BODY, 201)
     assert len(await chairman.read_list("/assignments")) == before + 1
     path = f"/assignments/{given['chain'].removeprefix('assignment:')}/revocation"
     why = {"reason": "Đi học dài hạn"}
     other = await sign_in_client(without_temporal, "pho-chu-tich")
-    assert code(await other.act(path, why)) == (403, "not_authorised")
-    assert code(await chairman.act(path, {"reason": " "})) == (422, "reason_missing")
+    assert read_problem(await other.act(path, why)) == (403, "not_authorised")
+    assert read_problem(await chairman.act(path, {"reason": " "})) == (422, "reason_missing")
     await chairman.do(path, why)
-    assert code(await chairman.act(path, why)) == (409, "wrong_stage")
+    assert read_problem(await chairman.act(path, why)) == (409, "wrong_stage")
 
 
 async def test_older_api_clients_end_an_assignment_without_a_reason(without_temporal):
     chairman = await sign_in_client(without_temporal, "chu-tich")
     url = f"{API}/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}"
-    headers = chairman.headers | {"Idempotency-Key": fresh_key()}
+    headers = chairman.headers | {"Idempotency-Key": make_unique_key()}
     ended = await without_temporal.delete(url, headers=headers)
     assert (ended.status_code, ended.json()["stage"]) == (200, "revoked")
     assert (await without_temporal.delete(url, headers=headers)).json() == ended.json()
@@ -57,7 +57,7 @@ async def test_older_api_clients_end_an_assignment_without_a_reason(without_temp
 
 async def paper_of(clerk, days, content="phân công"):
     """Return the Chairman's decision, dated so many days from today, with its uploaded scan."""
-    scan = (await clerk.upload("quet.pdf", "assignment_scan", pdf(content))).json()
+    scan = (await clerk.upload("quet.pdf", "assignment_scan", build_plain_pdf(content))).json()
     day = datetime.now(HANOI).date() + timedelta(days=days)
     return {"number": "15/QĐ-UBND", "decided_on": str(day), "scan": scan}
 
@@ -80,14 +80,14 @@ async def clerk(without_temporal):
 
 async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_temporal, clerk):
     paper = await paper_of(clerk, -41)
-    past = {"valid_from": in_days(-40), "valid_to": in_days(-10)}
+    past = {"valid_from": format_days_ahead(-40), "valid_to": format_days_ahead(-10)}
     body = ASSIGNMENT_BODY | past | {"paper": paper}
     for login in ("pho-chu-tich", "quan-tri", "ban-dan-toc"):
         person = await sign_in_client(without_temporal, login)
         own = body | {"paper": await paper_of(person, -41)}
-        assert code(await person.act("/assignments", own)) == (403, "not_authorised"), login
-    ahead = body | {"paper": paper | {"decided_on": in_days(3)[:10]}}
-    assert code(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
+        assert read_problem(await person.act("/assignments", own)) == (403, "not_authorised"), login
+    ahead = body | {"paper": paper | {"decided_on": format_days_ahead(3)[:10]}}
+    assert read_problem(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
     await clerk.do("/assignments", body, 201)
     id_ = await clerk.open_case("/assignments", ASSIGNMENT_BODY | {"paper": paper})
     entered = await find(clerk, id_)
@@ -107,9 +107,9 @@ async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_th
         ({"signer_id": "van-thu"}, (403, "own_assignment")),
         ({"signer_id": "so-noi-vu"}, (422, "not_vice_chairman")),
         ({"signer_id": "chu-tich"}, (422, "not_vice_chairman")),
-        ({"valid_from": in_days(-7)}, (422, "assignment_before_paper")),
+        ({"valid_from": format_days_ahead(-7)}, (422, "assignment_before_paper")),
     ):
-        assert code(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper} | wrong)) == refusal
+        assert read_problem(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper} | wrong)) == refusal
     assert await clerk.read_list("/assignments") == before
 
 
@@ -145,7 +145,7 @@ async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
         return (await clerk.upload(name, "assignment_scan", content)).json()
 
     paper = await paper_of(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
-    assert code(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
+    assert read_problem(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
     photos = [await upload(f"{one}.jpg", photo(colour=one)) for one in ("white", "grey")]
     body = ASSIGNMENT_BODY | {"paper": paper | {"scan": None, "photos": photos}}
     receipt = await clerk.do_twice("/assignments", body, 201)
@@ -166,8 +166,8 @@ async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqli
         newer | {"scan": first["scan"]},
     ):
         refused = await clerk.act("/assignments", signer | {"paper": paper})
-        assert code(refused) == (409, "assignment_revoked")
-    over_before = {"paper": await paper_of(clerk, -60, "đợt trước"), "valid_to": in_days(-40)}
+        assert read_problem(refused) == (409, "assignment_revoked")
+    over_before = {"paper": await paper_of(clerk, -60, "đợt trước"), "valid_to": format_days_ahead(-40)}
     await clerk.do("/assignments", signer | over_before, 201)
     await clerk.do("/assignments", signer | {"paper": newer}, 201)
 
@@ -197,7 +197,7 @@ async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_
 
 
 async def test_the_chairman_voids_a_false_entry_whose_period_is_over(without_temporal, clerk):
-    body = {"signer_id": "pho-chu-tich", "valid_to": in_days(-1), "paper": await paper_of(clerk, -5)}
+    body = {"signer_id": "pho-chu-tich", "valid_to": format_days_ahead(-1), "paper": await paper_of(clerk, -5)}
     id_ = await clerk.open_case("/assignments", body)
     page = await open_as(without_temporal, "chu-tich", "/assignments")
     (form,) = [one for one in page.forms if id_ in one.action]
@@ -206,11 +206,11 @@ async def test_the_chairman_voids_a_false_entry_whose_period_is_over(without_tem
     without_temporal.cookies.clear()
     entered = await find(clerk, id_)
     assert entered["valid_to"] == entered["valid_from"]
-    assert code(await clerk.act("/assignments", body)) == (409, "assignment_revoked")
+    assert read_problem(await clerk.act("/assignments", body)) == (409, "assignment_revoked")
 
 
 async def test_what_the_chairman_gave_himself_is_not_voided(without_temporal):
     chairman = await sign_in_client(without_temporal, "chu-tich")
     path = f"/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}/revocation"
     voiding = {"reason": "Nhầm", "from_start": True}
-    assert code(await chairman.act(path, voiding)) == (409, "assignment_not_entered")
+    assert read_problem(await chairman.act(path, voiding)) == (409, "assignment_not_entered")

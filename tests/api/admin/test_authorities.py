@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.units.document_settings import OwnPapers
 from tests.api.admin.test_certificates import enter
-from tests.api.callers import code, fresh_key
+from tests.api.callers import make_unique_key, read_problem
 from tests.pages.signing_in import open_as
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack
 
@@ -22,7 +22,7 @@ REVOKED = "certificate_revoked"
 
 
 async def upload(admin, content, key=""):
-    headers = admin.headers | {"Idempotency-Key": key or fresh_key()}
+    headers = admin.headers | {"Idempotency-Key": key or make_unique_key()}
     return await admin.client.post("/api/v1/certificates/authorities", files={"file": ("ca", content)}, headers=headers)
 
 
@@ -30,7 +30,7 @@ async def link(admin, issued):
     """Link a certificate, and return the refusal's code, the cause of its problem, or "good"."""
     answer = await admin.act("/certificates", {"holder": "chu-tich", "certificate": issued.pem.decode()})
     if not answer.is_success:
-        return code(answer)[1]
+        return read_problem(answer)[1]
     problem = answer.json()["problem"]
     return problem["facts"]["cause"] if problem else "good"
 
@@ -66,14 +66,14 @@ async def test_a_list_replaces_only_an_older_one_of_its_scope_and_kind(admin, au
         assert len(places("crls/")) == 3
     assert await link(admin, authority.issue("A")) == "good"
     for older in authority.crl(SECOND), authority.delta_crl(SECOND):
-        assert code(await upload(admin, older)) == (409, "revocations_older")
+        assert read_problem(await upload(admin, older)) == (409, "revocations_older")
 
 
 async def test_of_two_lists_of_one_second_the_higher_number_is_newer(admin, authority):
     older = authority.crl()
     authority.revoke(authority.issue("A"), VALID_FROM)
     await enter(admin, authority.crl())
-    assert code(await upload(admin, older)) == (409, "revocations_older")
+    assert read_problem(await upload(admin, older)) == (409, "revocations_older")
 
 
 async def test_a_list_that_no_entered_authority_signed_replaces_and_revokes_nothing(admin, authority):
@@ -112,7 +112,7 @@ async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it
 
     await enter(admin, old.own.der, new.own.der, new.crl(datetime.now(UTC)))
     assert (await link(admin, good), place in places("crls/")) == ("good", True)
-    assert code(await upload(admin, old.crl(FIRST))) == (409, "revocations_older")
+    assert read_problem(await upload(admin, old.crl(FIRST))) == (409, "revocations_older")
     await enter(admin, successor)
     assert (await link(admin, revoked), place in places("crls/"), len(places("crls/"))) == (REVOKED, False, 2)
 
@@ -146,7 +146,7 @@ async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form
 async def test_a_bundle_without_an_authority_or_with_a_damaged_part_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
     for content in pack("DER p7b", root.issue("A")), pack("DER p7b", root.own)[:-9], root.own.pem + root.own.key_pem():
-        assert code(await upload(admin, content)) == (422, "authority_unreadable")
+        assert read_problem(await upload(admin, content)) == (422, "authority_unreadable")
     assert places("") == []
 
 
@@ -178,13 +178,16 @@ async def test_a_list_that_never_comes_into_use_still_revokes(admin, arrives):
         await enter(admin, bundle + pem.armor("X509 CRL", root.crl(FIRST)))
     else:
         await enter(admin, bundle)
-        assert code(await upload(admin, root.crl(FIRST))) == (409, "revocations_older")
+        assert read_problem(await upload(admin, root.crl(FIRST))) == (409, "revocations_older")
     assert await link(admin, issued) == REVOKED
 
 
 async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
-    assert code(await upload(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (422, "authority_unreadable")
+    assert read_problem(await upload(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (
+        422,
+        "authority_unreadable",
+    )
     assert places("") == []
 
 
@@ -196,7 +199,7 @@ async def test_a_file_may_begin_with_a_byte_order_mark(admin):
 
 async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
     answer = await upload(admin, authority.crl(datetime.now(UTC) + timedelta(hours=2)))
-    assert (code(answer), places("crls/")) == ((422, "authority_unreadable"), [])
+    assert (read_problem(answer), places("crls/")) == ((422, "authority_unreadable"), [])
     assert "tương lai" in answer.json()["detail"]
 
 

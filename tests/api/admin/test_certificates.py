@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from api.services.background.revocations import RevocationRefresher
 from suyton.demo import province
 from suyton.domain.decision.certificates import BoundCertificate
-from tests.api.callers import code, fresh_key, sign_in_client
+from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.fixtures.province import actor
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, government_chain
@@ -25,7 +25,7 @@ async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(wi
     keeper = await sign_in_client(without_temporal, "quan-tri")
     for holder in ("cb-moi-viec", "seal:cao-bang"):
         body = {"holder": holder, "certificate": _pem(issued)}
-        assert code(await keeper.act("/certificates", body)) == (404, "unknown"), holder
+        assert read_problem(await keeper.act("/certificates", body)) == (404, "unknown"), holder
         assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
 
 
@@ -35,17 +35,17 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(wit
     ending = f"/certificates/{issued.fingerprint}/end"
     for login in ("pho-chu-tich", "so-noi-vu", "chu-tich", "ban-dan-toc"):
         person = await sign_in_client(without_temporal, login)
-        assert code(await person.act("/certificates", body)) == (403, "not_authorised"), login
+        assert read_problem(await person.act("/certificates", body)) == (403, "not_authorised"), login
         nobody = body | {"holder": "nobody"}
-        assert code(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
+        assert read_problem(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
         assert await person.read_list("/certificates") == []
     keeper = await sign_in_client(without_temporal, "quan-tri")
-    assert code(await keeper.act("/certificates", body | {"holder": "nobody"}))[0] == 404
+    assert read_problem(await keeper.act("/certificates", body | {"holder": "nobody"}))[0] == 404
     unread = body | {"certificate": "-----BEGIN CERTIFICATE-----"}
-    assert code(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
+    assert read_problem(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
     await keeper.do_twice("/certificates", body, 201)
     taken = await keeper.act("/certificates", body)
-    assert code(taken) == (409, "certificate_taken")
+    assert read_problem(taken) == (409, "certificate_taken")
     assert taken.json()["facts"]["holder"] == "pho-chu-tich"
     assert "pho-chu-tich" not in taken.json()["detail"], "people have names"
     listed = await keeper.read_list("/certificates")
@@ -53,10 +53,10 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(wit
 
     why = {"reason": "Mất thiết bị"}
     signer = await sign_in_client(without_temporal, "pho-chu-tich")
-    assert code(await signer.act(ending, why)) == (403, "not_authorised")
-    assert code(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
+    assert read_problem(await signer.act(ending, why)) == (403, "not_authorised")
+    assert read_problem(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
     await keeper.do(ending, why)
-    assert code(await keeper.act(ending, why)) == (409, "wrong_stage")
+    assert read_problem(await keeper.act(ending, why)) == (409, "wrong_stage")
 
 
 async def enter(keeper, *files):
@@ -64,7 +64,7 @@ async def enter(keeper, *files):
         answer = await keeper.client.post(
             "/api/v1/certificates/authorities",
             files={"file": ("ca.cer", content)},
-            headers=keeper.headers | {"Idempotency-Key": fresh_key()},
+            headers=keeper.headers | {"Idempotency-Key": make_unique_key()},
         )
         assert answer.status_code == 201, answer.text
 
@@ -92,7 +92,7 @@ async def test_binding_names_what_is_missing_until_the_certificate_can_sign(admi
         authority.revoke(one, VALID_FROM)
     await enter(admin, authority.crl())
     refused = await admin.act("/certificates", body | {"certificate": _pem(other)})
-    assert code(refused) == (409, "certificate_revoked")
+    assert read_problem(refused) == (409, "certificate_revoked")
     again = await admin.do("/certificates", body, 201, key="first")
     assert again["problem"]["code"] == "certificate_revoked"
 
@@ -103,7 +103,7 @@ async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(admin
     late = authority.issue("B", valid_to=now - timedelta(days=9))
     await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(early)}, 201)
     refused = await admin.act("/certificates", {"holder": "chu-tich", "certificate": _pem(late)})
-    assert code(refused) == (409, "certificate_expired")
+    assert read_problem(refused) == (409, "certificate_expired")
 
 
 async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(admin, sqlite_database):
@@ -113,7 +113,7 @@ async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(adm
     assert await find_problem(admin, issued) == "file_missing"
     body = {"holder": "chu-tich", "certificate": _pem(issued)}
     taken = await admin.act("/certificates", body | {"holder": "pho-chu-tich"})
-    assert code(taken) == (409, "certificate_taken")
+    assert read_problem(taken) == (409, "certificate_taken")
     assert (await admin.do("/certificates", body, 201))["hash"] == first.hash
     assert await find_problem(admin, issued) == "issuer_unknown"
 
@@ -127,7 +127,7 @@ def refresher(without_temporal):
 
 async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, office, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
-    assert code(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
+    assert read_problem(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
     assert (await office.ask(status)).status_code == 404
     with online_authority() as online:
         issued = online.issue("Người ký mới")
@@ -147,9 +147,9 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
         revoked = online.issue("Người đã nghỉ")
         online.authority.revoke(revoked, VALID_FROM)
         body = {"holder": "chu-tich", "certificate": _pem(revoked)}
-        assert code(await office.act("/certificates", body)) == (403, "not_authorised")
+        assert read_problem(await office.act("/certificates", body)) == (403, "not_authorised")
         assert len(online.asked) == 2
-        assert code(await admin.act("/certificates", body)) == (409, "certificate_revoked")
+        assert read_problem(await admin.act("/certificates", body)) == (409, "certificate_revoked")
 
         for is_fetching, expected_paths in ((True, ["/crl", "/ocsp"]), (False, [])):
             online.asked.clear()

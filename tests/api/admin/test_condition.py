@@ -24,16 +24,16 @@ from suyton.domain.errors import StoreUnavailable
 from suyton.settings import Settings
 from suyton.version import VERSION
 from tests.adapters.persistence import samples
-from tests.api.callers import code, in_days, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import format_days_ahead, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import actor
-from tests.fixtures.service import NO_SERVER, application, running, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
 from tests.support.not_run import needs_postgresql
 from tests.support.papers.pki import Authority, write_trust
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 NOW = datetime.now(UTC)
 SIGNER = "Chứng thư của văn phòng"
@@ -55,10 +55,10 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
     monkeypatch.setattr(service_health, "has_trusted_issuer_with_crl", lambda *_: True)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
-        settings = replace(settings_for(tmp_path), temporal_address=address)
+        settings = replace(build_test_settings(tmp_path), temporal_address=address)
         assert not await check_local_workers(settings)
-        async with running(server.client, tmp_path) as service:
-            await until(lambda: check_local_workers(settings))  # once it has asked for its first task
+        async with run_service(server.client, tmp_path) as service:
+            await wait_until(lambda: check_local_workers(settings))  # once it has asked for its first task
             assert [*(await check_local_workers(settings)).values()] == [None]
             answer = await readiness(settings, service.database, address)
             assert answer.json() == {
@@ -80,7 +80,7 @@ async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_p
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"127.0.0.1:{silent.getsockname()[1]}"
         began = time.monotonic()
-        answer = await readiness(settings_for(tmp_path), sqlite_database, address)
+        answer = await readiness(build_test_settings(tmp_path), sqlite_database, address)
     assert (answer.status_code, answer.json()["engine"]) == (200, "away")
     assert time.monotonic() - began < 20
 
@@ -90,12 +90,12 @@ async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tm
         return [WorkerStatus("7@new", NOW, gets_tasks=False)]
 
     monkeypatch.setattr(service_health, "list_worker_statuses", upgraded_too_early)
-    found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
+    found = troubles(await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
     assert "set-current-version" in found["version_not_current"]
 
 
 async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_database, tmp_path, monkeypatch):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
     trust = write_trust(tmp_path / "trust", authority)
     ended = authority.crl(until=NOW - timedelta(hours=1))
@@ -110,7 +110,7 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
         connection.execute(text("UPDATE audit_chains SET length = 9"))
     sqlite_database.verifications.verify("tonight")
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=12 * 2**20))
-    settings = replace(settings_for(tmp_path), trust_dir=trust)
+    settings = replace(build_test_settings(tmp_path), trust_dir=trust)
 
     answer = await readiness(settings, sqlite_database, NO_SERVER)
     found = troubles(answer)
@@ -130,7 +130,7 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
 
 async def test_a_process_without_its_database_serves_nobody(tmp_path):
     with Database.connect(f"sqlite:///{tmp_path}/blank.sqlite") as blank:
-        answer = await readiness(settings_for(tmp_path), blank, NO_SERVER)
+        answer = await readiness(build_test_settings(tmp_path), blank, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (503, "away")
     assert "suyton migrate" in troubles(answer)["register_away"]
 
@@ -140,7 +140,7 @@ async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sql
     sqlite_database.untold.save_item(untold)
     client = await connect(NO_SERVER, lazy=True)
     filed = {"H03-5": "unknown, noun: unit"}
-    looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client, lambda: filed)
+    looked_at = service_health.ServiceHealth(build_test_settings(tmp_path), sqlite_database, client, lambda: filed)
     named = {one.code: one.named for one in await looked_at.list_failed_checks()}["portal_waits"]
     assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
 
@@ -154,7 +154,7 @@ async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_pat
         lambda _connection, _cursor, statement, *_: queries.append(statement),
     )
     client = await connect(NO_SERVER, lazy=True)
-    looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
+    looked_at = service_health.ServiceHealth(build_test_settings(tmp_path), sqlite_database, client)
     first = await looked_at.list_failed_checks()
     once = len(queries)
     assert [await looked_at.list_failed_checks() for _ in range(50)] == [first] * 50
@@ -164,7 +164,7 @@ async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_pat
 async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_database, tmp_path):
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE schema_revision SET version_num = '9999'"))
-    answer = await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER)
+    answer = await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (200, "ok")
 
 
@@ -173,7 +173,7 @@ async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sq
         monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=workers))
         monkeypatch.setattr(service_health, "sample_keys_in_use", AsyncMock(return_value=set()))
         client = await connect(NO_SERVER, lazy=True)
-        health = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
+        health = service_health.ServiceHealth(build_test_settings(tmp_path), sqlite_database, client)
         return {one.code: one.named for one in await health.list_failed_checks() if one.code.startswith("worker")}
 
     later = datetime.now(UTC) + timedelta(hours=1)
@@ -188,7 +188,7 @@ async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_p
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
     sqlite_database.verifications.verify("tonight")
-    found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
+    found = troubles(await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
     assert "book_broken" not in found
     assert "Run `suyton migrate`" in found["columns_stale"]
 
@@ -200,8 +200,8 @@ async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(without_
     answer = await without_temporal.get("/health/ready", headers={"Accept-Language": "en"})
     assert "SUYTON_TEMPORAL_API_KEY" in troubles(answer)["engine_away"]
     leader = await sign_in_client(without_temporal, "pho-khoi")
-    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
-    assert code(await leader.act("/rounds", opening)) == (503, "engine_away")
+    opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
+    assert read_problem(await leader.act("/rounds", opening)) == (503, "engine_away")
 
 
 @needs_postgresql
@@ -209,12 +209,12 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
     monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=[]))
     with new_postgres_database(postgres_server) as url, Database.connect(url) as database:
         database.migrate()
-        assert "register_read_only" not in troubles(await readiness(settings_for(tmp_path), database, NO_SERVER))
+        assert "register_read_only" not in troubles(await readiness(build_test_settings(tmp_path), database, NO_SERVER))
         standby = make_url(url).update_query_dict({"options": "-c default_transaction_read_only=on"})
         with Database.connect(standby.render_as_string(hide_password=False)) as read_only:
             with read_only.read_snapshot():
                 read_only.records.list_provinces()  # which must not leave its connection asking for READ WRITE
-            answer = await readiness(settings_for(tmp_path), read_only, NO_SERVER)
+            answer = await readiness(build_test_settings(tmp_path), read_only, NO_SERVER)
             read_only.credentials.record_last_use("a session", NOW)  # as on every page that is read
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
     assert "Promote it" in troubles(answer)["register_read_only"]
@@ -222,6 +222,8 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
 
 def test_authorities_in_a_store_that_does_not_answer_are_a_trouble(sqlite_database, tmp_path):
     uploads = Mock(side_effect=StoreUnavailable())
-    health = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, None, get_mirrored_folder=uploads)
+    health = service_health.ServiceHealth(
+        build_test_settings(tmp_path), sqlite_database, None, get_mirrored_folder=uploads
+    )
     assert [one.code for one in health.check_certificates()] == ["trust_unreadable"]
     assert health.list_trusted_authorities() == ()

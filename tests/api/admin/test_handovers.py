@@ -13,10 +13,10 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 STATE_AWARD = "prime_minister_certificate_of_merit"
 ENDED = datetime(2025, 6, 2, 3, tzinfo=UTC)
@@ -25,7 +25,7 @@ ARCHIVE = "/provinces/bac-kan/archive"
 
 def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
-    step, rules = samples.proposed(unit_id, 2025), rule_packs().select_rulebook_for_year(2025)
+    step, rules = samples.proposed(unit_id, 2025), load_rule_packs().select_rulebook_for_year(2025)
     state = replace(
         step.state,
         award_id=STATE_AWARD,
@@ -41,7 +41,7 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     without_temporal, unit, admin, sqlite_database, tmp_path
 ):
-    there = Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2025), ENDED)
+    there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2025), ENDED)
     ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
@@ -52,7 +52,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert "achievement_report" in awaited[1]["lacks"]
     for unauthorized in (unit, admin):  # an administrator keeps accounts, and reads no dossier
         for path in (ARCHIVE, f"{ARCHIVE}/package"):
-            assert code(await unauthorized.ask(path, year=2025)) == (404, "unknown")
+            assert read_problem(await unauthorized.ask(path, year=2025)) == (404, "unknown")
     taken = await clerk.ask(f"{ARCHIVE}/package", year=2025)
     ZipFile(BytesIO(taken.content)).extractall(tmp_path)
     folder = tmp_path / "nop-luu-bac-kan-2025"
@@ -69,10 +69,10 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}
-    assert code(await unit.act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
+    assert read_problem(await unit.act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
     await clerk.do_twice("/provinces/bac-kan/handovers", receipt)
     (left,) = await clerk.read_list(ARCHIVE, year=2025)
     assert left["chain"] == decision.chain
     other = await clerk.act("/provinces/bac-kan/handovers", receipt)
-    assert code(other) == (409, "nothing_to_hand_over")
+    assert read_problem(other) == (409, "nothing_to_hand_over")
     assert list(sqlite_database.records.find_broken_audit_links()) == []

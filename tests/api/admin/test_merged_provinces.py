@@ -19,7 +19,7 @@ from suyton.domain.openings import Granting, YearWithScores
 from tests.adapters.persistence import samples
 from tests.api.caught import caught
 from tests.factories.blanks import pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 MERGED_ON = date(2025, 7, 1)
 AFTER = datetime(2025, 7, 2, 9, tzinfo=HANOI)
@@ -46,7 +46,7 @@ def provinces(sqlite_database: Database) -> Database:
 
 def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
     """A case that waits for its decision."""
-    stage, pack = NominationStage.AWAITING_DECISION, pack_of(rule_packs().select_rulebook_for_year(2024))
+    stage, pack = NominationStage.AWAITING_DECISION, pack_of(load_rule_packs().select_rulebook_for_year(2024))
     return samples.store(database, stage, unit_id, province_id=province_id, **pack)
 
 
@@ -54,7 +54,7 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(pro
     cases = [appraised(provinces, "so-y-te", "bac-kan").id, appraised(provinces, "cb-y-te", "cao-bang").id]
     temporal, openings = caught(provinces)
     granting = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
-    drafter = samples.someone("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
+    drafter = samples.build_actor("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
     provinces.accounts.save_account(Account(drafter.account_id, "cb-soan-thao", "Soạn Thảo"), None)
     provinces.accounts.add_appointment(drafter.account_id, *drafter.appointments)
     with pytest.raises(NotAuthorised):
@@ -72,7 +72,7 @@ async def test_units_and_blocs_go_on_under_the_successor_province(provinces, tmp
     assert provinces.records.get_province_of_unit("so-y-te").id == "cao-bang"
     temporal, openings = caught(provinces)
     leader = provinces.accounts.get_actor("truong-khoi")
-    await openings.open_case(leader, "k1", YearWithScores("vhxh", 2023, samples.later(days=9999)))
+    await openings.open_case(leader, "k1", YearWithScores("vhxh", 2023, samples.add_to_now(days=9999)))
     assert (temporal.case.round.province_id, temporal.case.round.standing_body_id) == ("cao-bang", "cb-noi-vu")
 
 

@@ -6,9 +6,9 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import code, sign_in_client
-from tests.api.decisions.test_wages import settled
-from tests.fixtures.service import running
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.decisions.test_wages import do_with_retries
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
 from tests.pages.page_reading import open_page, read_page
@@ -64,7 +64,7 @@ async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, without
 
     naming = {"rule": "given_name", "award_id": "commemorative_medal"}
     other = await admin.act(RULES, naming | SOURCE | {"award_id": "advanced_worker", "value": ["X"]})
-    assert code(other)[1] == "award_unknown"
+    assert read_problem(other)[1] == "award_unknown"
     await admin.do(RULES, naming | SOURCE | {"value": ["Kỷ niệm chương Vì Ba Bể", "Medal for Ba Bể"]})
     assert "Vì Ba Bể" in await read_medal_page()
     await (await sign_in_client(without_temporal, "quan-tri")).do(f"{RULES}/end", naming)
@@ -75,7 +75,7 @@ async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, without
 async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path) as service,
+        run_service(server.client, tmp_path) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
@@ -88,18 +88,18 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         first, second = (f"/nominations/{one}" for one in ids)
         assert "đang có đề nghị khác" in (await office.ask(f"{second}/eligibility")).text
         passing = {"remark": "Đủ hồ sơ"}
-        await settled(office, f"{first}/appraisal", passing)
-        assert "never_held.passed" in (await settled(office, f"{second}/appraisal", passing, 409)).text
+        await do_with_retries(office, f"{first}/appraisal", passing)
+        assert "never_held.passed" in (await do_with_retries(office, f"{second}/appraisal", passing, 409)).text
 
         await keeper.do(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
         late = await unit.act("/nominations", proposal | {"subject_name": "Hà Văn Nam", "year": year})
-        assert code(late) == (422, "award_retired")
+        assert read_problem(late) == (422, "award_retired")
 
         body = {"title": "Tặng danh hiệu", "award_id": AWARD, "signer_id": "chu-tich"}
         draft = "/decisions/" + await office.open_case("/decisions", body | {"nomination_ids": ids[:1]})
-        await settled(signer, f"{draft}/preparation", {})
-        await settled(signer, f"{draft}/signature", {"secret": SECRET})
-        await settled(clerk, f"{draft}/issue", {"secret": SECRET})
+        await do_with_retries(signer, f"{draft}/preparation", {})
+        await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
+        await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
         table = " ".join(text_of((await office.ask(f"{draft}/drawn/money_table")).content).split())
         assert NAME in table
         assert "20.000.000" in table

@@ -8,7 +8,7 @@ from suyton.demo import province
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import Role
 from tests.api.admin.test_merged_provinces import CAO_BANG
-from tests.api.callers import Json, code, sign_in_client
+from tests.api.callers import Json, read_problem, sign_in_client
 
 HERE = "/provinces/bac-kan"
 QUORUM: Json = {
@@ -36,7 +36,7 @@ HELD = {
 async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin, sqlite_database):
     plain = [one["id"] for one in await admin.read_list("/rules")]
     await admin.do_twice(f"{HERE}/rules", QUORUM)
-    assert code(await admin.act(f"{HERE}/rules", QUORUM)) == (409, "already_so")
+    assert read_problem(await admin.act(f"{HERE}/rules", QUORUM)) == (409, "already_so")
     await admin.do(f"{HERE}/days", DAY)
     own = await admin.read(f"{HERE}/rules")
     assert [one["value"] for one in own["rules"]] == [["3/4"]]
@@ -54,7 +54,7 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(a
     below = QUORUM | {"value": ["1/2"]}
     for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
         answer = await admin.act(f"{HERE}/rules", below, language=language)
-        assert code(answer) == (422, "rule_below_law")
+        assert read_problem(answer) == (422, "rule_below_law")
         assert words in answer.json()["detail"]
         assert "Nghị định 152/2025/NĐ-CP" in answer.json()["detail"]
         assert "2/3" in answer.json()["detail"]
@@ -64,7 +64,7 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(a
 async def test_no_other_role_sets_rules_and_each_may_read_them(without_temporal, sqlite_database, role):
     someone = await sign_in_client(without_temporal, HELD[role])
     for path, body in ACTS.items():
-        assert code(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
+        assert read_problem(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
     assert (await someone.read(f"{HERE}/rules"))["edition"] == 0
     assert not sqlite_database.records.list_chain_entries("province:bac-kan")
 
@@ -72,7 +72,7 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(without_temporal,
 async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=CAO_BANG)
     neighbour = await sign_in_client(without_temporal, "cb-moi-viec")
-    assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
+    assert read_problem(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
     await neighbour.do("/provinces/cao-bang/rules", QUORUM)
     year = datetime.now(UTC).year
     results = [

@@ -14,10 +14,10 @@ from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_child_unit_roles
-from tests.api.callers import FLAG, MERIT, code, sign_in_client
+from tests.api.callers import FLAG, MERIT, read_problem, sign_in_client
 from tests.factories.people_office import PeopleOffice
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 NOW = datetime(2026, 6, 1, tzinfo=UTC)
 HELD = Appointment(Role.UNIT_OFFICER, "top", datetime(2020, 1, 1, tzinfo=UTC))
@@ -52,12 +52,12 @@ async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(without_tempo
     parent = await sign_in_client(without_temporal, "so-y-te")
     url, under = "/units/ban-dan-toc/parent", {"parent_id": "so-y-te"}
     fact = "/subjects/ban-dan-toc/facts", {"kind": "rating", "content": {"year": 2022, "level": "good"}}
-    assert code(await parent.act(url, under)) == (403, "not_authorised")
+    assert read_problem(await parent.act(url, under)) == (403, "not_authorised")
     assert (await parent.act(*fact)).status_code == 404
     await admin.do(url, under)
     assert (await parent.act(*fact)).status_code == 201
     for parent_id in ("so-y-te", "ban-dan-toc"):
-        assert code(await admin.act("/units/so-y-te/parent", {"parent_id": parent_id})) == (422, "parent_cycle")
+        assert read_problem(await admin.act("/units/so-y-te/parent", {"parent_id": parent_id})) == (422, "parent_cycle")
     await admin.do(url, {"parent_id": ""})
     assert (await parent.act(*fact)).status_code == 404
 
@@ -80,7 +80,7 @@ async def test_the_list_of_units_sets_parents(without_temporal):
 async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_its_own_in_its_own_name(
     without_temporal, sqlite_database
 ):
-    there = Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_ = there.round("vhxh", 2023, "truong-khoi")
     case = there.proposed(round_, "ban-dan-toc", FLAG)
     admin = await sign_in_client(without_temporal, "quan-tri")
@@ -94,13 +94,13 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
         "/nominations": proposal | {"round_id": round_.id},
     }
     for url, body in acts.items():
-        assert code(await parent.act(url, body)) == (403, "parent_in_same_round"), url
+        assert read_problem(await parent.act(url, body)) == (403, "parent_in_same_round"), url
     own = {"kind": "sudden", "subject_kind": "individual", "subject_name": "Lý Văn An", "home_unit_id": "so-y-te"}
-    assert code(await parent.act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")
+    assert read_problem(await parent.act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")
     PeopleOffice.open(sqlite_database).propose("an", unit_id="so-y-te", subject_name="Lý Văn An", birth="1980-02-03")
     typed = proposal | own | {"home_unit_id": ""}
     for details in ({}, {"birth": "1980"}, {"birth": "1980-02-03"}):
-        assert code(await parent.act("/nominations", typed | details)) == (403, "parent_proposes_own_nominee")
+        assert read_problem(await parent.act("/nominations", typed | details)) == (403, "parent_proposes_own_nominee")
     assert (await parent.act("/nominations", typed | {"birth": "1991"})).status_code != 403
 
 

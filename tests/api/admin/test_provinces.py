@@ -9,7 +9,7 @@ from docx import Document
 from suyton.adapters.persistence.decisions.signing import NumberSeries, allocate_number
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
-from tests.api.callers import Json, code, sign_in_client
+from tests.api.callers import Json, read_problem, sign_in_client
 from tests.support.in_process import build_app, visit
 
 NEW = {
@@ -38,7 +38,7 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
     async with visit(app) as client:
         first = await sign_in_client(client, "quan-tri", "con mèo ngủ trên mái nhà")
         await first.do_twice("/provinces", NEW, 201)
-        assert code(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
+        assert read_problem(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
         (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
     assert sqlite_database.credentials.get_or_create_first_admin_link(now) is None
@@ -46,12 +46,12 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
 
 
 async def test_nobody_begins_a_second_province(admin):
-    assert code(await admin.act("/provinces", NEW)) == (403, "not_authorised")
+    assert read_problem(await admin.act("/provinces", NEW)) == (403, "not_authorised")
 
 
 async def test_posts_go_to_members_and_are_lost_with_the_seat(admin):
     outsider = POSTS | {"chair": "van-thu"}
-    assert code(await admin.act(COUNCIL, outsider)) == (422, "not_a_council_member")
+    assert read_problem(await admin.act(COUNCIL, outsider)) == (422, "not_a_council_member")
     await admin.do(COUNCIL, POSTS)
     seats = (await admin.read("/councils/hoi-dong-tdkt"))["seats"]
     assert [(one["account_id"], one["post"]) for one in seats[:2]] == [
@@ -80,21 +80,21 @@ async def test_an_administrator_says_what_stands_on_papers(admin, sqlite_databas
     assert after["own"] == before["own"] | NAMED
     assert after["today"]["standing_symbol"] == "BTĐKT"
     for wrong, why in (({"standing_symbol": "b t"}, "symbol_faulty"), ({"standing_name": "Sở 漢"}, "sign_unprintable")):
-        assert code(await admin.act(OFFICE, wrong)) == (422, why)
+        assert read_problem(await admin.act(OFFICE, wrong)) == (422, why)
     assert await admin.read(OFFICE) == after
     assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_database):
     assert (await admin.read(NUMBERS))["QĐ-UBND"] == 1
-    assert code(await admin.act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
-    assert code(await admin.act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
+    assert read_problem(await admin.act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
+    assert read_problem(await admin.act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
     await admin.do(NUMBERS, CONTINUED)
     assert await admin.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}
     given = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]
-    assert code(await admin.act(NUMBERS, CONTINUED)) == (409, "number_taken")
+    assert read_problem(await admin.act(NUMBERS, CONTINUED)) == (409, "number_taken")
     await admin.do(NUMBERS, CONTINUED | {"number": 947})
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-3", "d-4")] == [947, 950]
@@ -110,7 +110,7 @@ async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(witho
         if (login, path) == ("van-thu", NUMBERS):
             assert answer.status_code == 200, answer.text
         else:
-            assert code(answer) == (403, "not_authorised"), path
+            assert read_problem(answer) == (403, "not_authorised"), path
 
 
 async def test_drafts_are_made_from_the_provinces_own_template(admin):
@@ -123,6 +123,6 @@ async def test_drafts_are_made_from_the_provinces_own_template(admin):
     await admin.do(TEMPLATES, body)
     # A decision has no summary: the same file is no template for it.
     refused = await admin.act(TEMPLATES, body | {"draft": "decision"})
-    assert code(refused) == (409, "template_failed")
+    assert read_problem(refused) == (409, "template_failed")
     assert "summary" in refused.json()["facts"]["problem"]
     await admin.do(f"{TEMPLATES}/end", {"draft": "submission_letter"})

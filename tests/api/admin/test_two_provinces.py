@@ -9,7 +9,7 @@ import pytest
 from api.services.visibility import compute_visibility
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
-from tests.api.callers import ApiClient, code, sign_in_client
+from tests.api.callers import ApiClient, read_problem, sign_in_client
 
 NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}
 NEIGHBOUR = "cb-moi-viec"
@@ -57,6 +57,6 @@ async def test_each_province_has_its_own_names_of_units_and_blocs(without_tempor
     ours = (one for one in sqlite_database.records.list_blocs() if one.province_id == "bac-kan")
     bloc = {"name": next(ours).name}
     for path, body in (("/units", unit), ("/blocs", bloc)):
-        assert code(await admin.act(path, body)) == (409, "name_taken")
+        assert read_problem(await admin.act(path, body)) == (409, "name_taken")
         await neighbour.do(path, body, 201)
-        assert code(await neighbour.act(path, body)) == (409, "name_taken")
+        assert read_problem(await neighbour.act(path, body)) == (409, "name_taken")

@@ -6,9 +6,9 @@ import pytest
 
 from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
-from tests.api.callers import MERIT, ApiClient, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import MERIT, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.api.caught import caught
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 
 TODAY = datetime.now(UTC).date()
 YESTERDAY = (TODAY - timedelta(days=1)).isoformat()
@@ -34,7 +34,7 @@ async def test_a_mistyped_name_is_fixed_without_a_decision(office, admin, sqlite
     assert (await admin.act(path, corrected)).is_success
     assert (await office.act("/units/so-y-te/names", NAME)).is_success
     taken = {"name": "Ban Dân tộc"}
-    assert code(await admin.act(path, taken)) == (409, "name_taken")
+    assert read_problem(await admin.act(path, taken)) == (409, "name_taken")
     assert (await admin.act(path, {"name": "Sở Y tế và Dân số"})).is_success
     unit = sqlite_database.records.get_unit_histories().get_history("so-y-te")
     before = date.fromisoformat(NAME["valid_from"]) - timedelta(days=1)
@@ -66,8 +66,8 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(office, sqlite_dat
 async def test_only_the_standing_body_enters_a_change_and_each_once(without_temporal, office, address, body, strangers):
     for login in sorted(strangers):
         person = await sign_in_client(without_temporal, login)
-        assert code(await person.act(address, body)) == (403, "not_authorised"), login
-    key = fresh_key()
+        assert read_problem(await person.act(address, body)) == (403, "not_authorised"), login
+    key = make_unique_key()
     entered = await office.act(address, body, key=key)
     again = await office.act(address, body, key=key)
     assert entered.status_code in {200, 201}, entered.text
@@ -89,18 +89,18 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
 async def test_changes_that_cannot_be_are_refused_by_name(office):
     here = "/units/ban-dan-toc"
     itself = {**MERGER, "successor_id": "ban-dan-toc"}
-    assert code(await office.act(f"{here}/merger", itself)) == (422, "merger_cycle")
-    assert code(await office.act("/units/nobody/names", NAME)) == (404, "unknown")
+    assert read_problem(await office.act(f"{here}/merger", itself)) == (422, "merger_cycle")
+    assert read_problem(await office.act("/units/nobody/names", NAME)) == (404, "unknown")
     nameless = {**NAME, "name": " "}
-    assert code(await office.act(f"{here}/names", nameless)) == (422, "change_incomplete")
+    assert read_problem(await office.act(f"{here}/names", nameless)) == (422, "change_incomplete")
     await office.act(f"{here}/names", NAME)
-    assert code(await office.act(f"{here}/names", NAME)) == (422, "change_too_early")
+    assert read_problem(await office.act(f"{here}/names", NAME)) == (422, "change_too_early")
     await office.act(f"{here}/merger", MERGER)
-    assert code(await office.act(f"{here}/dissolution", DISSOLUTION)) == (409, "wrong_stage")
+    assert read_problem(await office.act(f"{here}/dissolution", DISSOLUTION)) == (409, "wrong_stage")
     into_ended = {**MERGER, "successor_id": "ban-dan-toc"}
     ring = await office.act("/units/so-y-te/merger", into_ended)
-    assert code(ring) == (422, "merger_cycle")
-    assert code(await office.act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
+    assert read_problem(ring) == (422, "merger_cycle")
+    assert read_problem(await office.act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
 
 
 async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(without_temporal, office):
@@ -110,34 +110,34 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(wit
     dissolved = await sign_in_client(without_temporal, "cao-dang")
     sudden = {"kind": "sudden", "achievement": "Bão lũ", "ground_id": "collective_sudden"}
     refused = await merged.act("/nominations", await proposal(merged, **sudden))
-    assert code(refused) == (409, "unit_merged")
+    assert read_problem(refused) == (409, "unit_merged")
     assert "Sở Y tế" in refused.json()["detail"]
     ended = await proposal(dissolved, unit_id="cao-dang", **sudden)
-    assert code(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
+    assert read_problem(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
 
 
 async def test_a_years_round_is_opened_by_that_years_leaders_alone(without_temporal, office):
     last = await sign_in_client(without_temporal, "truong-khoi")
     this = await sign_in_client(without_temporal, "pho-khoi")
-    body = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(9)}
-    assert code(await last.act("/rounds", body)) == (403, "not_authorised")
+    body = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(9)}
+    assert read_problem(await last.act("/rounds", body)) == (403, "not_authorised")
     # Whoever may do it gets as far as the engine, which is away here.
-    assert code(await this.act("/rounds", body)) == (503, "engine_away")
+    assert read_problem(await this.act("/rounds", body)) == (503, "engine_away")
     rotated = {"leader_unit_id": "so-giao-duc", "deputy_unit_id": "so-y-te"}
     await office.act("/blocs/vhxh/years/2024/leaders", rotated)
-    assert code(await this.act("/rounds", body)) == (403, "not_authorised")
-    assert code(await last.act("/rounds", body)) == (503, "engine_away")
+    assert read_problem(await this.act("/rounds", body)) == (403, "not_authorised")
+    assert read_problem(await last.act("/rounds", body)) == (503, "engine_away")
 
 
 async def test_the_next_year_takes_over_the_members_that_still_are(office):
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
     path = "/blocs/vhxh/years/2025/leaders"
     alike = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-y-te"}
-    assert code(await office.act(path, alike)) == (422, "leaders_alike")
+    assert read_problem(await office.act(path, alike)) == (422, "leaders_alike")
     ended = {"leader_unit_id": "so-y-te", "deputy_unit_id": "cao-dang"}
-    assert code(await office.act(path, ended)) == (409, "unit_dissolved")
+    assert read_problem(await office.act(path, ended)) == (409, "unit_dissolved")
     foreign = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-tai-chinh"}
-    assert code(await office.act(path, foreign)) == (422, "not_a_member")
+    assert read_problem(await office.act(path, foreign)) == (422, "not_a_member")
     await office.do(path, LEADERS)
     years = {one["year"]: one for one in (await office.read("/blocs/vhxh"))["years"]}
     assert years[2025]["leader_unit_id"] == "so-lao-dong"
@@ -146,7 +146,7 @@ async def test_the_next_year_takes_over_the_members_that_still_are(office):
 
 
 async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     office = sqlite_database.accounts.get_actor("so-noi-vu")
     now = datetime.now(UTC)
     ending = UnitEnding(TODAY - timedelta(days=1), "9/QĐ-UBND")

@@ -16,10 +16,10 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.errors import TemporalUnavailable, WrongSecret, WrongStage
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.support.dumps import rows
 from tests.support.in_process import build_app
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 PIN = "pin-4711-of-a-token"
 LIST = ("d-1", "d-2", "d-3")
@@ -64,7 +64,7 @@ def signing_acts(monkeypatch: pytest.MonkeyPatch) -> FakeSigningActs:
 
 @pytest.fixture
 async def signer(sqlite_database: Database, signing_acts: FakeSigningActs) -> AsyncIterator[BatchSigner]:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     signer = BatchSigner(sqlite_database, cast(SigningActs, signing_acts))
     yield signer
     await signer.shut_down()
@@ -78,7 +78,7 @@ async def wait_for_batch(
     database: Database, batch: SigningBatch, condition: Callable[[SigningBatch], bool]
 ) -> SigningBatch:
     """Return the stored batch once it meets the condition."""
-    return await until(lambda: database.signing_batches.get_batch(batch.id), condition)
+    return await wait_until(lambda: database.signing_batches.get_batch(batch.id), condition)
 
 
 async def ended(database: Database, batch: SigningBatch) -> SigningBatch:

@@ -6,8 +6,8 @@ from functools import partial
 from typing import Any
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import ApiClient, code, fresh_key, in_days, sign_in_client
-from tests.support.papers.plain_papers import SECRET, pdf
+from tests.api.callers import ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 STRANGERS = ("ban-dan-toc", "truong-khoi", "quan-tri", "uy-vien-01")
 MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}
@@ -30,16 +30,16 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     here = f"/decisions/{decision['id']}"
     for login in (*STRANGERS, "pho-chu-tich", "chu-tich"):
         person = await sign_in_client(caller, login)
-        assert code(await person.act(f"{here}/corrections", corrects)) == (403, "not_authorised")
+        assert read_problem(await person.act(f"{here}/corrections", corrects)) == (403, "not_authorised")
         sees = (await person.ask(f"/nominations/{named}")).is_success
         refusal = (403, "not_authorised") if sees else (404, "unknown")
-        assert code(await person.act(f"{here}/cancellations", cancels)) == refusal, login
+        assert read_problem(await person.act(f"{here}/cancellations", cancels)) == refusal, login
     same = by | {"names": {named: decision["recipients"][0]["unit_name"]}}
-    assert code(await office.act(f"{here}/corrections", same)) == (422, "name_unchanged")
+    assert read_problem(await office.act(f"{here}/corrections", same)) == (422, "name_unchanged")
     groundless = cancels | {"ground": "dislike"}
-    assert code(await office.act(f"{here}/cancellations", groundless)) == (422, "request_invalid")
+    assert read_problem(await office.act(f"{here}/cancellations", groundless)) == (422, "request_invalid")
     nobody = cancels | {"signer_id": "so-noi-vu"}
-    assert code(await office.act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
+    assert read_problem(await office.act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
 
 
 async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(played, caller):
@@ -58,11 +58,11 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(pl
             person = await sign_in_client(caller, login)
             sees = (await person.ask(here)).is_success
             refusal = (403, "not_authorised") if sees else (404, "unknown")
-            assert code(await person.act(f"{here}/{path}", act)) == refusal, login
+            assert read_problem(await person.act(f"{here}/{path}", act)) == refusal, login
     vice = await sign_in_client(caller, "pho-chu-tich")
-    assert code(await vice.act(f"{here}/strikes", leave_out)) == (409, "last_recipient")
+    assert read_problem(await vice.act(f"{here}/strikes", leave_out)) == (409, "last_recipient")
     await office.do(f"{here}/reassignment", to_chairman)
-    assert code(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
+    assert read_problem(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
     chairman = await sign_in_client(caller, "chu-tich")
     await chairman.do(f"{here}/sending-back", {"reason": "Không cần"})
     assert (await office.read(f"/nominations/{named}"))["stage"] == "awarded"
@@ -78,7 +78,7 @@ async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in
     draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
     records = played.database.records
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
-        person, path, key = await sign_in_client(caller, login), f"/decisions/{draft}/{act}", fresh_key()
+        person, path, key = await sign_in_client(caller, login), f"/decisions/{draft}/{act}", make_unique_key()
         before = records.get_decision(draft)
         receipt = await person.do(path, {"secret": SECRET}, key=key)
         with monkeypatch.context() as patch:
@@ -101,16 +101,16 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(play
     body = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}
     draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
     here = f"/decisions/{draft}"
-    scan = (await clerk.upload("quet.pdf", "paper_original", pdf("scan"))).json()
+    scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf("scan"))).json()
     entry = {"number": 4127, "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
-    assert code(await office.act(f"{here}/paper-original", entry)) == (403, "not_authorised")
+    assert read_problem(await office.act(f"{here}/paper-original", entry)) == (403, "not_authorised")
     for wrong, refusal in (
-        ({"signed_on": in_days(2)[:10]}, (422, "day_ahead")),
+        ({"signed_on": format_days_ahead(2)[:10]}, (422, "day_ahead")),
         ({"signed_on": "2001-01-01"}, (403, "no_live_assignment")),
         ({"scan": None}, (422, "dossier_incomplete")),
         ({"number": int(decision["number"].partition("/")[0])}, (409, "number_taken")),
     ):
-        assert code(await clerk.act(f"{here}/paper-original", entry | wrong)) == refusal
+        assert read_problem(await clerk.act(f"{here}/paper-original", entry | wrong)) == refusal
     await clerk.do_twice(f"{here}/paper-original", entry)
     right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
     await clerk.do(f"{here}/paper-original/correction", right)
@@ -119,4 +119,4 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(play
     assert (verification["number"], verification["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])
     assert verification["is_on_paper"] is True
     digital = await clerk.act(f"/decisions/{decision['id']}/paper-original/correction", right)
-    assert code(digital) == (409, "not_on_paper")
+    assert read_problem(digital) == (409, "not_on_paper")

@@ -3,11 +3,11 @@
 from datetime import datetime, timedelta
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 UNIT = "so-khoa-hoc"
 TODAY = datetime.now(HANOI).date()
@@ -43,7 +43,7 @@ async def test_a_units_decision_may_precede_its_nomination_but_not_the_achieveme
         (f"{LAST_YEAR - 1}-12-31", "day_before_award_year"),
         (f"{LAST_YEAR}-02-28", "day_before_achievement"),
     ):
-        assert code(await unit.act(path, number | {"decided_on": day})) == (422, refusal)
+        assert read_problem(await unit.act(path, number | {"decided_on": day})) == (422, refusal)
     await unit.do_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
 
 
@@ -65,15 +65,15 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     letter = await office.open_case("/decisions", draft)
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
         await (await sign_in_client(caller, login)).do(f"/decisions/{letter}/{act}", {"secret": SECRET})
-    await until(lambda: service.database.records.get_nomination(case).stage == "forwarded")
+    await wait_until(lambda: service.database.records.get_nomination(case).stage == "forwarded")
 
     dated = service.database.records.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"
     answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(dated)}
     early = answer | {"decided_on": str(dated - timedelta(days=1))}
-    assert code(await office.act(path, early)) == (422, "day_before_forwarding")
+    assert read_problem(await office.act(path, early)) == (422, "day_before_forwarding")
     await office.do_twice(path, answer)
-    assert code(await office.act(path, early)) == (422, "day_before_forwarding")
+    assert read_problem(await office.act(path, early)) == (422, "day_before_forwarding")
     typed = early | {"granted": "yes"}
     page = await send_in_bulk(caller, "so-noi-vu", "record_higher_decision", case, typed)
     assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

@@ -15,17 +15,17 @@ from suyton.domain.decision.requests import AnnulEntry, CorrectEntry, IssueOnPap
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, later
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, add_to_now
 from tests.api.callers import sign_in_client
 from tests.factories.databases import drop_messages
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.signing_in import sign_in
 
 DAY = NOW.astimezone(HANOI).date()
 ANNULLED, REPLACED, CURRENT = (replace(PAPER, sha256=letter * 64) for letter in "cde")
 SECRETS = ("SECRET", "Bí Mật", "so-y-te", "cao-dang")
-OUTSIDER = samples.officer("ban-dan-toc")
+OUTSIDER = samples.build_officer("ban-dan-toc")
 
 
 @pytest.fixture
@@ -34,19 +34,19 @@ def database(without_temporal, sqlite_database):
     the second, and gets another scan on the third. A second annulment is pending."""
     repository = sqlite_database.cases
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    rules = rule_packs().select_rulebook_for_year(2023)
+    rules = load_rule_packs().select_rulebook_for_year(2023)
     pack = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     own, held, struck = (
         samples.store(sqlite_database, NominationStage.AWAITING_DECISION, unit, unit_name=name, **pack)
         for unit, name in (("ban-dan-toc", "Ban Dân tộc"), ("so-y-te", "Bí Mật"), ("cao-dang", "Bí Mật"))
     )
     draft = repository.record_decision(samples.drafted((own, held, struck))).decision
-    hold = samples.act(f"{held.chain}:2", SYSTEM_ACTOR, reason="SECRET hold")
+    hold = samples.build_act(f"{held.chain}:2", SYSTEM_ACTOR, reason="SECRET hold")
     repository.record_decision(strike_nomination(draft, held.id, hold))
 
     def do(request, days):
         state = repository.decision("d-1")
-        repository.record_decision(samples.done(state, request, f"k{state.revision}", later(days=days)))
+        repository.record_decision(samples.apply_request(state, request, f"k{state.revision}", add_to_now(days=days)))
 
     def enter(kind, scan, **more):
         return kind(CLERK, 7, DAY, "", scan, None, ASSIGNMENT, **more)
@@ -56,7 +56,7 @@ def database(without_temporal, sqlite_database):
     drop_messages(sqlite_database)
     for act in (NominationAct.PLACE_ON_DECISION, NominationAct.AWARD):
         own = replace(own, decision_id="d-1")
-        own = samples.move(sqlite_database, own, act, samples.act(act, SYSTEM_ACTOR))
+        own = samples.move(sqlite_database, own, act, samples.build_act(act, SYSTEM_ACTOR))
     do(AnnulEntry(CHAIRMAN, "SECRET annulment"), 1)
     do(enter(IssueOnPaper, REPLACED), 1)
     do(enter(CorrectEntry, CURRENT, reason="SECRET correction"), 2)

@@ -8,7 +8,7 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.sandbox import MAX_CONCURRENT
 from suyton.domain.decision.signing import Examination
 from tests.api.accounts.test_sign_in import someone_at
-from tests.api.callers import API, code
+from tests.api.callers import API, read_problem
 
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
@@ -31,7 +31,7 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry
         async with asyncio.timeout(30):
             for answered in asyncio.as_completed(sent):
                 answer = await answered
-                assert code(answer) == (503, "checker_busy")
+                assert read_problem(answer) == (503, "checker_busy")
                 assert int(answer.headers["retry-after"]) > 0
                 refused += 1
                 if refused == len(sent) - MAX_CONCURRENT:

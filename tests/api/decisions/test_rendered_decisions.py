@@ -32,7 +32,7 @@ from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.units.organisation import Unit
-from tests.api.callers import MERIT, code, sign_in_client
+from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.files import text_of
 from tests.pages.signing_in import open_as
@@ -158,7 +158,7 @@ async def test_only_who_prints_them_gets_certificates_over_http(played, caller, 
         assert (answer.status_code, answer.content[:5]) == (200, b"%PDF-"), login
     for login in ("ban-dan-toc", "pho-khoi", "thu-ky", "uy-vien-01", "kiem-toan"):
         answer = await (await sign_in_client(caller, login)).ask(path)
-        assert code(answer) == (403, "not_authorised"), login
+        assert read_problem(answer) == (403, "not_authorised"), login
 
 
 async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, caller):

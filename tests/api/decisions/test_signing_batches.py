@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 import httpx
 import pytest
 
-from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
+from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
@@ -33,7 +33,7 @@ async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
             "title": f"Sửa đổi {number}",
             "reason": "In sai tên",
             "signer_id": signer,
-            "names": {named: f"Tên đúng {fresh_key()}"},
+            "names": {named: f"Tên đúng {make_unique_key()}"},
         }
         ids.append(await office.open_case(f"/decisions/{decision_id}/corrections", body))
     return ids
@@ -108,13 +108,13 @@ async def test_sending_back_is_an_exception_only_after_the_signature(played, cal
 
 
 async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(played, caller):
-    chairman, key = await sign_in_client(caller, "chu-tich"), fresh_key()
+    chairman, key = await sign_in_client(caller, "chu-tich"), make_unique_key()
     (draft,) = await drafted(caller, "chu-tich")
     answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]
     assert len({answer.json()["id"] for answer in answers}) == 1
     assert results(await ended(chairman, answers[1].json())) == [("done", "")]
     other = await chairman.act("/signing-batches", batch_of([draft], "issue"), key=key)
-    assert code(other) == (409, "idempotency_key_reused")
+    assert read_problem(other) == (409, "idempotency_key_reused")
 
 
 async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, caller):
@@ -123,8 +123,8 @@ async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, cal
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
         other_user = await sign_in_client(caller, login)
         where = f"/signing-batches/{begun['id']}"
-        assert code(await other_user.ask(where)) == (404, "unknown"), login
-        assert code(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
+        assert read_problem(await other_user.ask(where)) == (404, "unknown"), login
+        assert read_problem(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
     own = await chairman.act(f"/signing-batches/{begun['id']}/stop", {})
     assert own.status_code == 202
     await ended(chairman, own.json())
@@ -153,4 +153,4 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, calle
 async def test_what_is_sent_is_looked_at_before_a_batch_begins(played, caller):
     chairman = await sign_in_client(caller, "chu-tich")
     for wrong in (batch_of([]), batch_of(["d-1"], "strike"), {"act": "sign"}):
-        assert code(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")
+        assert read_problem(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")

@@ -14,13 +14,13 @@ from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
-from tests.api.callers import MERIT, code, fresh_key, sign_in_client
-from tests.factories.databases import settle
-from tests.fixtures.service import running, settings_for
+from tests.api.callers import MERIT, make_unique_key, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
+from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as
-from tests.support.papers.plain_papers import SECRET, bound_to, pdf
+from tests.support.papers.plain_papers import SECRET, bound_to, build_plain_pdf
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 
 pytestmark = pytest.mark.timeout(300)
@@ -30,7 +30,7 @@ CERTIFIED, UNCERTIFIED, CLERK = "pho-chu-tich", "chu-tich", "van-thu"
 
 
 def without_the_chairmans_certificate(database):
-    settle(database)
+    set_up_province(database)
     for holder in (CERTIFIED, seal_holder_id("bac-kan")):
         database.certificates.bind(bound_to(holder), ADMINISTRATOR, holder, LONG_AGO)
 
@@ -40,7 +40,7 @@ async def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("signing-mode")
     async with (
         running_dev_server() as server,
-        running(server.client, folder, fill=without_the_chairmans_certificate) as service,
+        run_service(server.client, folder, fill=without_the_chairmans_certificate) as service,
     ):
         yield service
 
@@ -57,7 +57,7 @@ class Province:
     async def do(self, login, path, body):
         for _ in range(100):  # a nomination reaches its next stage a moment after the receipt
             answer = await self.act(login, path, body)
-            if answer.is_success or code(answer)[1] not in {"wrong_stage", "nomination_not_ready"}:
+            if answer.is_success or read_problem(answer)[1] not in {"wrong_stage", "nomination_not_ready"}:
                 break
             await asyncio.sleep(0.1)
         assert answer.is_success, answer.text
@@ -68,7 +68,7 @@ class Province:
 
     async def draft(self, signer):
         unit = await sign_in_client(self.api, "so-y-te")
-        proposal = await unit.sudden_proposal("so-y-te", f"Cứu nạn {fresh_key()}")
+        proposal = await unit.sudden_proposal("so-y-te", f"Cứu nạn {make_unique_key()}")
         case = await unit.open_case("/nominations", proposal)
         await self.do("so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
         body = {"title": "Tặng Bằng khen", "award_id": MERIT, "nomination_ids": [case]}
@@ -78,9 +78,9 @@ class Province:
 
     async def sheet(self):
         clerk = await sign_in_client(self.api, CLERK)
-        scan = (await clerk.upload("scan.pdf", "paper_original", pdf(fresh_key()))).json()
+        scan = (await clerk.upload("scan.pdf", "paper_original", build_plain_pdf(make_unique_key()))).json()
         today = datetime.now(HANOI).date().isoformat()
-        return {"number": int(fresh_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
+        return {"number": int(make_unique_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
 
     async def listed(self, login, path, draft):
         every = await (await sign_in_client(self.api, login)).read_list(path)
@@ -141,7 +141,7 @@ async def test_only_the_administrator_chooses_and_until_then_both_ways_work(with
     clerk = await sign_in_client(without_temporal, CLERK)
     view = await clerk.read(MODE)
     assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
-    assert code(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
+    assert read_problem(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
     assert (await admin.act(MODE, {"signing_mode": "fax"})).status_code == 422
     assert (await unit.ask(MODE)).status_code == 404
     receipt = await admin.do_twice(MODE, {"signing_mode": "digital"})
@@ -165,8 +165,8 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     signed = await (await sign_in_client(province.api, CERTIFIED)).hand_in("signed_paper")
     for path, body in (("signature", {"secret": SECRET}), ("signature", {"document": signed}), ("preparation", {})):
         refused = await province.act(CERTIFIED, f"{draft}/{path}", body)
-        assert code(refused) == (409, "signs_on_paper")
-    assert code(await province.act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"
+        assert read_problem(refused) == (409, "signs_on_paper")
+    assert read_problem(await province.act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"
 
     printed = f"{draft}/papers/drawn/printed_draft"
     for login, offered in ((CERTIFIED, {"send_back"}), (CLERK, {"issue_on_paper"})):
@@ -198,7 +198,7 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == []
     refused = await province.act(CLERK, f"{draft}/paper-original", await province.sheet())
-    assert code(refused) == (409, "signs_digitally")
+    assert read_problem(refused) == (409, "signs_digitally")
     await province.page(CLERK, "/tasks")
     assert (await province.browser.get(f"{draft}/papers/drawn/printed_draft")).status_code == 409
     page = await province.page(CLERK, draft)
@@ -277,6 +277,6 @@ async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
 
 def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
     (tmp_path / "seal_bac-kan.p12").touch()
-    settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
+    settings = build_test_settings(tmp_path, signing_keys_dir=tmp_path)
     has_key = build_decision_pdf_adapters(settings, build_document_store(settings)).has_key
     assert (has_key(seal_holder_id("bac-kan")), has_key(CERTIFIED)) == (True, False)

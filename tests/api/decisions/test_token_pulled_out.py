@@ -17,11 +17,11 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
-from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
-from tests.factories.databases import settle
-from tests.fixtures.offices import running_office
-from tests.fixtures.province import rule_packs
-from tests.fixtures.service import settings_for
+from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
+from tests.fixtures.offices import run_office
+from tests.fixtures.province import load_rule_packs
+from tests.fixtures.service import build_test_settings
 from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust
@@ -69,15 +69,15 @@ class Counter:
 async def counter(
     dev_server: WorkflowEnvironment, sqlite_database: Database, tokens: SoftTokens, tmp_path: Path
 ) -> AsyncIterator[Counter]:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
-    settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
+    settings = replace(build_test_settings(tmp_path), signing_keys_dir=keys, trust_dir=trust)
     paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))
-    async with running_office(dev_server, sqlite_database, paperwork=paperwork) as office:
+    async with run_office(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await submit_for_signature(office)
         app = create_app(
-            settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
+            settings, database=sqlite_database, paperwork=paperwork, rulebooks=load_rule_packs(), client=office.client
         )
         async with visit(app) as client:
             yield Counter(client, sqlite_database, tokens, decision)
@@ -107,9 +107,9 @@ async def refused_twice(counter: Counter, who: ApiClient, act: str, key: str) ->
         absent = await counter.act(who, act, PIN, key)
     finally:
         counter.tokens.put_back()
-    assert code(absent) == (409, "token_absent")
+    assert read_problem(absent) == (409, "token_absent")
     wrong = await counter.act(who, act, "000000", key)
-    assert code(wrong) == (422, "wrong_secret")
+    assert read_problem(wrong) == (422, "wrong_secret")
     assert PIN not in absent.text + wrong.text
     assert (counter.now, counter.audit_tags) == before
 
@@ -123,21 +123,21 @@ async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, mo
     # The paper is drawn once, so that what is compared is signing alone.
     await signer.do(f"/decisions/{counter.decision_id}/preparation", {})
 
-    key = fresh_key()
+    key = make_unique_key()
     await refused_twice(counter, signer, "signature", key)
     assert counter.stands == (DecisionStage.IN_SIGNING, "")
     receipt = await counter.do(signer, "signature", key)
     assert counter.stands == (DecisionStage.SIGNED, "")
     assert await counter.do(signer, "signature", key) == receipt
 
-    key = fresh_key()
+    key = make_unique_key()
     await refused_twice(counter, clerk, "issue", key)
     assert counter.stands == (DecisionStage.SIGNED, "")
     with monkeypatch.context() as there:
         there.setattr(FolderStore, "put", _no_room)
         full = await counter.act(clerk, "issue", PIN, key)
     # Numbered in the book, and not on its paper: the same form makes that good.
-    assert code(full) == (503, "unsettled")
+    assert read_problem(full) == (503, "unsettled")
     assert counter.stands == (DecisionStage.NUMBERED, "01/QĐ-UBND")
     await counter.do(clerk, "issue", key)
     assert counter.stands == (DecisionStage.ISSUED, "01/QĐ-UBND")

@@ -7,8 +7,8 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, ApiClient, Json, code, fresh_key, sign_in_client
-from tests.fixtures.service import running
+from tests.api.callers import MERIT, ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
 from tests.pages.page_reading import FormRead, PageRead, open_page
@@ -28,7 +28,7 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
     """
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path) as service,
+        run_service(server.client, tmp_path) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
@@ -37,13 +37,13 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         await enter_wage(keeper, "2530000")
         cases = await propose(await sign_in_client(client, "so-y-te"))
         for case in cases:
-            await settled(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+            await do_with_retries(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
         body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
-        submitted = await settled(office, "/decisions", body | {"nomination_ids": cases}, 201)
+        submitted = await do_with_retries(office, "/decisions", body | {"nomination_ids": cases}, 201)
         draft = "/decisions/" + submitted.json()["chain"].removeprefix("decision:")
 
         await sign_in(browser, "chu-tich")
-        await settled(signer, f"{draft}/preparation", {})
+        await do_with_retries(signer, f"{draft}/preparation", {})
         id_ = draft.rpartition("/")[2]
         form = (await open_page(browser, "/signing")).form("sign")
         assert "39.870.000 đ" in read_words(form)
@@ -55,14 +55,14 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
         assert page.form("sign").value("decision_id") == "", "it is read again"
         assert "43.330.000 đ" in read_words(page.form("sign"))
-        refused = await settled(signer, f"{draft}/signature", {"secret": SECRET}, 409)
-        assert code(refused) == (409, "read_otherwise")
+        refused = await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET}, 409)
+        assert read_problem(refused) == (409, "read_otherwise")
         form = (await open_page(browser, "/signing")).form("sign")
         await note_read(browser, id_, form)
-        await settled(signer, f"{draft}/signature", {"secret": SECRET})
+        await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
 
         await enter_wage(keeper, "2900000")
-        await settled(clerk, f"{draft}/issue", {"secret": SECRET})
+        await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
         paid = await office.read(draft)
         assert paid["total_vnd"] == 43_330_000
         table = await office.ask(f"{draft}/drawn/money_table")
@@ -71,9 +71,9 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
             assert sum_vnd in table_text
 
 
-async def settled(person: ApiClient, path: str, body: Json, status: int = 200) -> httpx.Response:
+async def do_with_retries(person: ApiClient, path: str, body: Json, status: int = 200) -> httpx.Response:
     """The answer to an act, which is sent again as long as its result is still being recorded."""
-    key = fresh_key()
+    key = make_unique_key()
     for _ in range(60):
         answer = await person.act(path, body, key=key)
         if answer.status_code != 503:
@@ -119,6 +119,6 @@ async def propose(unit: ApiClient) -> list[str]:
             "summary": "Cứu hộ trong lũ.",
             "dossier": dossier,
         }
-        answer = await settled(unit, "/nominations", body, 201)
+        answer = await do_with_retries(unit, "/nominations", body, 201)
         cases.append(answer.json()["chain"].removeprefix("nomination:"))
     return cases

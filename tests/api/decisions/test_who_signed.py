@@ -16,8 +16,8 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, ApiClient, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
-from tests.support.papers.plain_papers import pdf
-from tests.support.waiting import until
+from tests.support.papers.plain_papers import build_plain_pdf
+from tests.support.waiting import wait_until
 
 SIGNER, CHAIRMAN = "Vi Thị Hoài An", "Lường Minh Khải"
 NUMBERS = count(3217, 10)
@@ -37,7 +37,7 @@ class Paper:
         body = self.entry | right | {"scan": None, "reason": "Ghi nhầm"}
         await self.clerk.do(f"/decisions/{self.id}/paper-original/correction", body)
         number = f"{body['number']}/QĐ-UBND"
-        await until(lambda: records.get_nomination(self.nomination).decision_number == number)
+        await wait_until(lambda: records.get_nomination(self.nomination).decision_number == number)
 
 
 @pytest.fixture
@@ -54,10 +54,10 @@ async def enter_paper(caller, service, unit_id, name):
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
     id_ = await office.open_case("/decisions", draft | {"nomination_ids": [case]})
     clerk = await sign_in_client(caller, "van-thu")
-    scan = (await clerk.upload("quet.pdf", "paper_original", pdf(id_))).json()
+    scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
     await clerk.do(f"/decisions/{id_}/paper-original", entry)
-    await until(lambda: service.database.records.get_nomination(case).stage == "awarded")
+    await wait_until(lambda: service.database.records.get_nomination(case).stage == "awarded")
     return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
 
 
@@ -132,7 +132,7 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, serv
     here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
     signer = await sign_in_client(caller, "pho-chu-tich")
     await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
-    await until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
+    await wait_until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
     await sign_in(caller, "kiem-toan")
     assert (await ask(caller, question))[0].startswith("Không tìm thấy việc “Ký”")
     assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith("Không tìm thấy việc “Ký”")
@@ -140,7 +140,7 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, serv
     assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
     assert f"{SIGNER} ký" not in history
 
-    scan = (await paper.clerk.upload("moi.pdf", "paper_original", pdf("ký lại"))).json()
+    scan = (await paper.clerk.upload("moi.pdf", "paper_original", build_plain_pdf("ký lại"))).json()
     await paper.clerk.do(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
     answer, _ = await ask(caller, question)
     assert answer.startswith(f"{CHAIRMAN} ký Quyết định")

@@ -10,7 +10,7 @@ import pytest
 from api.services.acts.signing import MAX_WRONG_SECRETS, SigningActs
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import DomainError
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app
 from tests.support.papers.plain_papers import SECRET, bind_plain
 
@@ -19,7 +19,7 @@ SEAL = "seal:bac-kan"
 
 @pytest.fixture
 async def signing(sqlite_database: Database, tmp_path: Path) -> SigningActs:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     bind_plain(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     found: SigningActs = app.state.container.acts.signing

@@ -12,8 +12,8 @@ from api.services.background.live_updates import MAX_STREAMS_PER_USER
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history import order as audit_order
 from tests.adapters.persistence import samples
-from tests.api.callers import API, ApiClient, Json, code, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import API, ApiClient, Json, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.fixtures.browser import served
 from tests.support.in_process import build_app
 
@@ -42,7 +42,7 @@ async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, 
         (one.place, one.sealed.entry.tag, one.sealed.entry.chain) for one in placed
     ]
     assert reached == len(placed) > len(UNITS)
-    assert code(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
+    assert read_problem(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
 
 
 async def test_hidden_events_are_skipped_as_in_the_history(without_temporal, sqlite_database, monkeypatch):
@@ -56,7 +56,7 @@ async def test_hidden_events_are_skipped_as_in_the_history(without_temporal, sql
     assert [event["place"] for event in events] == [reached - 1]
     (link,) = (event["link"].partition(API)[2] for event in events)
     assert (await caller.read(link))["entry"]["chain"] in seen
-    assert code(await caller.ask(f"/events/{reached}")) == (404, "unknown")
+    assert read_problem(await caller.ask(f"/events/{reached}")) == (404, "unknown")
 
 
 async def test_events_are_filtered_by_type_and_by_case(auditor, sqlite_database):
@@ -77,7 +77,7 @@ async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, 
         sqlite_database.order.skip_positions_after_restore(lost if told_of == "last" else None)
         samples.propose(sqlite_database, unit)
         back = await auditor.ask("/events", after=lost)
-        assert code(back) == (404, "unknown")
+        assert read_problem(back) == (404, "unknown")
         assert back.json()["facts"]["reached"] == str(saved_position)
         (event,), reached = await followed(auditor, after=saved_position)
         assert event["place"] == reached > lost
@@ -92,7 +92,7 @@ async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, 
 @pytest.fixture
 async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[ApiClient]:
     """Return an auditor's client on a real server, where waits interleave with background tasks."""
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     async with served(app) as url, httpx.AsyncClient(base_url=url, timeout=30) as caller:
         yield await sign_in_client(caller, "kiem-toan")
@@ -106,7 +106,7 @@ async def test_many_wait_without_a_connection_and_are_notified_at_once(follower,
     assert not any(one.done() for one in waiting)
     assert sqlite_database.connections < MAX_STREAMS_PER_USER
     once_more = await follower.ask("/events", after=before, wait=30)
-    assert code(once_more) == (429, "too_many_requests")
+    assert read_problem(once_more) == (429, "too_many_requests")
     samples.propose(sqlite_database, UNITS[0])
     received = [answer.json() for answer in await asyncio.gather(*waiting)]
     assert {one["reached"] for one in received} == {before + 1}
@@ -124,7 +124,7 @@ async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_dat
     more = await streamed(follower, 2, **{"Last-Event-ID": str(first["place"])})
     assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
     lost = await follower.client.get(f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"})
-    assert code(lost) == (404, "unknown")
+    assert read_problem(lost) == (404, "unknown")
 
 
 async def streamed(caller: ApiClient, count: int, **headers: str) -> list[Json]:

@@ -4,7 +4,7 @@ from datetime import datetime
 from unicodedata import normalize
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import ApiClient, code, sign_in_client
+from tests.api.callers import ApiClient, read_problem, sign_in_client
 
 UNIT = "so-thong-tin"
 TODAY = datetime.now(HANOI).date()
@@ -22,7 +22,7 @@ async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
     body = await sign_in_client(caller, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
     nobody = await body.act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
-    assert code(nobody) == (409, "nobody_answers")
+    assert read_problem(nobody) == (409, "nobody_answers")
     await body.do(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
 
 
@@ -62,10 +62,10 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     await body.act(f"{RECORD}/facts/{fact}/confirm", {})
     assert (await unit.read(f"{where}/eligibility"))["answer"] == "not_eligible"
     refused = await body.act(f"{where}/appraisal", {}, language="vi")
-    assert code(refused) == (409, "not_eligible")
+    assert read_problem(refused) == (409, "not_eligible")
     assert "thanh tra" in refused.json()["detail"]
     await body.act(f"{RECORD}/facts/{fact}/strike", {"reason": "Đã có kết luận"})
-    assert code(await body.act(f"{where}/appraisal", {}, key="same")) == (409, "pass_unexplained")
+    assert read_problem(await body.act(f"{where}/appraisal", {}, key="same")) == (409, "pass_unexplained")
     # A refusal uses up no key, although Temporal remembers its answer to that update.
     await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
 
@@ -75,7 +75,7 @@ async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
     proposal = await unit.sudden_proposal(UNIT, "Chữa cháy rừng")
     deed = proposal.pop("achievement")
     unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})
-    assert code(unknown) == (422, "achievement_unknown")
+    assert read_problem(unknown) == (422, "achievement_unknown")
     await unit.do("/nominations", {**proposal, "achievement": deed}, 201)
     for again in ({"achievement": normalize("NFD", "CHỮA  cháy rừng ")}, {"achievement_id": "chua-chay-rung"}):
-        assert code(await unit.act("/nominations", proposal | again)) == (409, "already_proposed")
+        assert read_problem(await unit.act("/nominations", proposal | again)) == (409, "already_proposed")

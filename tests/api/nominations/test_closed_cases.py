@@ -9,10 +9,10 @@ import pytest
 from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
-from tests.api.callers import FLAG, code, in_days, sign_in_client
+from tests.api.callers import FLAG, format_days_ahead, read_problem, sign_in_client
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import Service
 
 NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
@@ -34,7 +34,7 @@ SENT = {
     "dated_on": "2024-01-12",
     "paper": {"sha256": "a" * 64, "size": 1, "media_type": "application/pdf"},
 }
-UNTIL = {"until": in_days(9), "reason": "Thử"}
+UNTIL = {"until": format_days_ahead(9), "reason": "Thử"}
 CLOSED = [
     ("ban-dan-toc", f"/nominations/{NOMINATION}/withdrawal", REASON, "wrong_stage"),
     ("so-y-te", f"/nominations/{NOMINATION}/withdrawal", REASON, "not_authorised"),
@@ -42,8 +42,8 @@ CLOSED = [
     ("truong-khoi", f"/nominations/{NOMINATION}/refusal", REASON, "not_authorised"),
     ("so-noi-vu", f"/nominations/{NOMINATION}/appraisal", {}, "wrong_stage"),
     ("truong-khoi", "/rounds/{round}/report", {}, "wrong_stage"),
-    ("truong-khoi", "/rounds/{round}/ballot", {"closes_at": in_days(1)}, "wrong_stage"),
-    ("ban-dan-toc", "/rounds/{round}/ballot", {"closes_at": in_days(1)}, "not_authorised"),
+    ("truong-khoi", "/rounds/{round}/ballot", {"closes_at": format_days_ahead(1)}, "wrong_stage"),
+    ("ban-dan-toc", "/rounds/{round}/ballot", {"closes_at": format_days_ahead(1)}, "not_authorised"),
     ("kiem-toan", "/rounds/{round}/scoring-extension", UNTIL, "not_authorised"),
     ("thu-ky", "/sittings/{sitting}/extension", UNTIL, "wrong_stage"),
     ("uy-vien-01", "/sittings/{sitting}/extension", UNTIL, "not_authorised"),
@@ -80,31 +80,31 @@ CLOSED = [
 async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(played, caller, login, path, body, expected):
     person = await sign_in_client(caller, login)
     answer = await person.act(path.format(**await ids(played)), body)
-    assert code(answer) == (403 if expected == "not_authorised" else 409, expected)
+    assert read_problem(answer) == (403 if expected == "not_authorised" else 409, expected)
 
 
 async def test_a_bloc_has_one_round_a_year(played, caller):
     leader = await sign_in_client(caller, "truong-khoi")
-    again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": in_days(1)}
-    assert code(await leader.act("/rounds", again)) == (409, "round_exists")
+    again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
+    assert read_problem(await leader.act("/rounds", again)) == (409, "round_exists")
 
 
 async def test_lists_take_only_cases_that_are_ready(played, caller):
     secretary = await sign_in_client(caller, "thu-ky")
-    sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": []}
-    assert code(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
+    sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": []}
+    assert read_problem(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
     sitting["nomination_ids"] = [NOMINATION]
-    assert code(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
+    assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
     unit = await sign_in_client(caller, "ban-dan-toc")
-    assert code(await unit.act("/sittings", sitting)) == (403, "not_authorised")
+    assert read_problem(await unit.act("/sittings", sitting)) == (403, "not_authorised")
     officer = await sign_in_client(caller, "so-noi-vu")
     draft = {"award_id": FLAG, "title": "x", "nomination_ids": [NOMINATION], "signer_id": "thu-ky"}
-    assert code(await officer.act("/decisions", draft)) == (409, "nomination_not_ready")
-    assert code(await unit.act("/decisions", draft)) == (403, "not_authorised")
+    assert read_problem(await officer.act("/decisions", draft)) == (409, "nomination_not_ready")
+    assert read_problem(await unit.act("/decisions", draft)) == (403, "not_authorised")
 
 
 async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, caller):
-    there = Registrar(played.database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    there = Registrar(played.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     records = played.database.records
     proposed = records.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}
@@ -117,15 +117,15 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, call
     secretary = await sign_in_client(caller, "thu-ky")
     sitting = {
         "council_id": "hoi-dong-tdkt",
-        "meets_at": in_days(1),
+        "meets_at": format_days_ahead(1),
         "nomination_ids": [case.id],
         "body": "standing_committee",
     }
     # Written here by hand, the case has no workflow yet: it gets one before a no is final.
-    assert code(await secretary.act("/sittings", sitting)) == (503, "unsettled")
-    assert code(await secretary.act("/sittings", sitting)) == (422, "not_for_this_body")
+    assert read_problem(await secretary.act("/sittings", sitting)) == (503, "unsettled")
+    assert read_problem(await secretary.act("/sittings", sitting)) == (422, "not_for_this_body")
     nobody = sitting | {"body": "decision"}
-    assert code(await secretary.act("/sittings", nobody)) == (422, "request_invalid")
+    assert read_problem(await secretary.act("/sittings", nobody)) == (422, "request_invalid")
 
 
 async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, caller):
@@ -135,17 +135,17 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, 
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
     paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
     path = "/ballots/2023.vhxh.b1/papers"
-    assert code(await unit.act(path, paper))[0] == 409
+    assert read_problem(await unit.act(path, paper))[0] == 409
     outsider = await sign_in_client(caller, "so-tai-chinh")
-    assert code(await outsider.act(path, paper)) == (404, "unknown")
-    assert code(await outsider.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
+    assert read_problem(await outsider.act(path, paper)) == (404, "unknown")
+    assert read_problem(await outsider.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
 async def test_sittings_and_drafts_are_the_centres_own(played, caller):
     known = await ids(played)
     unit = await sign_in_client(caller, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
-    assert code(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
+    assert read_problem(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
     issued = await unit.ask(f"/decisions/{known['decision']}")
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")
 
@@ -163,6 +163,6 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(pla
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
-        assert code(await unit.ask(f"{case}/case-file")) == (404, "unknown")
+        assert read_problem(await unit.ask(f"{case}/case-file")) == (404, "unknown")
     tags = {entry.said["tag"] for _, entry in found.lines}
     assert "clerk:decision:issued" in tags

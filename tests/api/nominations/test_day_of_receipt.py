@@ -1,6 +1,6 @@
 """The real day of receipt decides which rule pack applies, through the whole service."""
 
-from tests.api.callers import code, in_days, sign_in_client
+from tests.api.callers import format_days_ahead, read_problem, sign_in_client
 
 UNIT = "so-thong-tin"
 
@@ -11,10 +11,10 @@ async def test_a_dossier_received_under_an_earlier_pack_is_judged_by_it_until_th
     case = f"/nominations/{await unit.open_case('/nominations', proposal | {'year': 2023})}"
     url, todays_pack = f"{case}/day-of-receipt", (await office.read(case))["pack_id"]
     entry = {"received_on": "2023-12-08", "reason": "Sổ văn bản đến, số 412"}
-    assert code(await unit.act(url, entry)) == (403, "not_authorised")
-    assert code(await office.act(url, entry | {"received_on": in_days(3)[:10]})) == (422, "day_ahead")
-    assert code(await office.act(url, entry | {"received_on": "2023-10-31"})) == (422, "day_too_early")
+    assert read_problem(await unit.act(url, entry)) == (403, "not_authorised")
+    assert read_problem(await office.act(url, entry | {"received_on": format_days_ahead(3)[:10]})) == (422, "day_ahead")
+    assert read_problem(await office.act(url, entry | {"received_on": "2023-10-31"})) == (422, "day_too_early")
     await office.do_twice(url, entry)
     assert (await office.read(case))["pack_id"].startswith("2017-10")
-    await office.do(url, entry | {"received_on": in_days(-1)[:10]})
+    await office.do(url, entry | {"received_on": format_days_ahead(-1)[:10]})
     assert (await office.read(case))["pack_id"] == todays_pack

@@ -8,9 +8,9 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence import samples
-from tests.api.callers import MERIT, Json, code, sign_in_client
+from tests.api.callers import MERIT, Json, read_problem, sign_in_client
 from tests.factories.blanks import pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"}}
 
@@ -18,7 +18,7 @@ RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"
 @pytest.fixture
 def case(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> str:
     """Return the path of a unit's case in appraisal, under the rule pack of its year."""
-    pack = pack_of(rule_packs().select_rulebook_for_year(2023))
+    pack = pack_of(load_rule_packs().select_rulebook_for_year(2023))
     case = samples.store(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
     return f"/nominations/{case.id}/eligibility"
 
@@ -51,7 +51,7 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, 
 async def test_the_record_of_a_unit_is_not_disclosed_to_its_bloc(without_temporal, case):
     for login in ("truong-khoi", "so-van-hoa", "quan-tri"):
         outsider = await sign_in_client(without_temporal, login)
-        assert code(await outsider.ask(case)) == (404, "unknown"), login
+        assert read_problem(await outsider.ask(case)) == (404, "unknown"), login
 
 
 FINDINGS = (

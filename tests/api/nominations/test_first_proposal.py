@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.api.callers import API, KINDS, MERIT, code, fresh_key, sign_in_client
+from tests.api.callers import API, KINDS, MERIT, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.province import PASSWORD, get_this_year
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 ENGLISH = {"Accept-Language": "en"}
 YEAR = get_this_year()
@@ -14,7 +14,7 @@ SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 
 async def test_routes_that_require_a_token_explain_how_to_get_one(without_temporal):
     anonymous = await without_temporal.post(f"{API}/nominations", headers=ENGLISH)
-    assert code(anonymous) == (401, "not_signed_in")
+    assert read_problem(anonymous) == (401, "not_signed_in")
     assert "POST /api/v1/tokens" in anonymous.json()["detail"]
     unnamed = await without_temporal.post(f"{API}/session", content=b"{}", headers=ENGLISH)
     assert "Content-Type: application/json" in unnamed.json()["detail"]
@@ -48,21 +48,21 @@ async def test_routes_that_require_a_token_explain_how_to_get_one(without_tempor
 async def test_each_refusal_names_what_lacks(without_temporal, sent, refused, told):
     unit = await sign_in_client(without_temporal, "so-y-te")
     answer = await unit.act("/nominations", sent)
-    assert code(answer)[1] == refused
+    assert read_problem(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
 async def test_who_speaks_for_no_unit_is_asked_for_which(office):
     answer = await office.act("/nominations", {"award_id": LABOUR})
-    assert code(answer) == (422, "unit_needed")
+    assert read_problem(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]
 
 
 async def test_an_award_and_its_papers_are_enough(caller):
     """As one form; sent again, in whichever form, it is the same act."""
     unit = await sign_in_client(caller, "so-giao-duc")
-    papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
-    headers = unit.headers | {"Idempotency-Key": fresh_key()}
+    papers = {kind: (f"{kind}.pdf", build_plain_pdf(kind)) for kind in KINDS}
+    headers = unit.headers | {"Idempotency-Key": make_unique_key()}
     first, again = [
         await caller.post(f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers)
         for _ in range(2)

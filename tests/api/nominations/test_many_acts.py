@@ -5,7 +5,7 @@ import httpx
 from tests.api.callers import sign_in_client
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNITS = ("so-khoa-hoc", "bao-hiem")
 
@@ -42,7 +42,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(call
     form = (await open_page(caller, together)).form("record_unit_decision")
     assert set(cases) == set(form.fields["nomination_id"])
     named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
-    paper = {"paper:award_decision": ("qd.pdf", pdf(), "application/pdf")}
+    paper = {"paper:award_decision": ("qd.pdf", build_plain_pdf(), "application/pdf")}
     done = await caller.post("/many", data={**form.fields, **named}, files=paper)
     assert done.status_code == 303
     records = service.database.records
@@ -75,11 +75,13 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(call
     returned = service.database.records.get_nomination(case)
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
     unit = await sign_in_client(caller, "so-khoa-hoc")
-    sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", pdf("mới"))).json()]}
+    sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", build_plain_pdf("mới"))).json()]}
     answer = await unit.act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
     form = (await open_as(caller, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
-    files = {f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring}
+    files = {
+        f"paper:{kind}": ("x.pdf", build_plain_pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring
+    }
     await caller.post(form.action, data=form.fields, files=files)
     sent_again = service.database.records.get_nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
@@ -91,19 +93,19 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
     await sign_in(caller, "so-noi-vu")
     records = service.database.records
 
-    async def settle(act: str, **sent: object) -> None:
+    async def submit_for_all_cases(act: str, **sent: object) -> None:
         ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
         form = (await open_page(caller, "/many", ticked)).form(act)
         assert (await caller.post("/many", data={**form.fields, **sent})).status_code == 303
 
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
-    await settle("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
+    await submit_for_all_cases("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
     for case in cases:
         agency_names = [one.agency_name for one in records.get_nomination(case).consultations]
         assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
     page = await open_page(caller, "/tasks?only=asked")
     assert "Công an tỉnh trả lời (2)" in page.text
-    await settle("answer_consultation", agrees="yes", remark="Không có vi phạm")
+    await submit_for_all_cases("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:
         (left,) = records.get_nomination(case).open_consultations
         assert left.agency_name == "Thanh tra tỉnh"

@@ -8,7 +8,17 @@ import pytest
 from temporalio.client import WorkflowHandle, WorkflowQueryFailedError
 from temporalio.service import RPCError, RPCStatusCode
 
-from tests.api.callers import API, FLAG, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import (
+    API,
+    FLAG,
+    MERIT,
+    ApiClient,
+    Json,
+    format_days_ahead,
+    make_unique_key,
+    read_problem,
+    sign_in_client,
+)
 from tests.fixtures.service import Service
 
 ROUND = "2024.vhxh"
@@ -19,7 +29,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     """A round of 2024 is open."""
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         leader = await sign_in_client(client, "pho-khoi")
-        opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+        opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
         opened = await leader.act("/rounds", opening, key="open-2024")
         assert opened.status_code == 201, opened.text
         assert opened.headers["location"] == f"/api/v1/rounds/{ROUND}"
@@ -38,7 +48,7 @@ async def proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
 
 async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
     unit = await sign_in_client(client, "so-y-te")
-    body, key = await proposal(unit, "so-y-te", FLAG), fresh_key()
+    body, key = await proposal(unit, "so-y-te", FLAG), make_unique_key()
     first = await unit.act("/nominations", body, key=key)
     second = await unit.act("/nominations", body, key=key)
     assert (first.status_code, second.status_code) == (201, 201)
@@ -50,7 +60,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
     assert [one["entry"]["tag"] for one in history] == ["unit:nomination:proposed"]
     assert history[0]["hash"] == first.json()["hash"]
     other_key = await unit.act("/nominations", body, language="vi")
-    assert code(other_key) == (409, "already_proposed")
+    assert read_problem(other_key) == (409, "already_proposed")
     problem = other_key.json()
     assert "(“Cờ thi đua cho Sở Y tế, năm 2024”)" in problem["detail"]
     assert problem["facts"]["nomination"] == f"{ROUND}.so-y-te.{FLAG}", "programs get the code"
@@ -67,7 +77,7 @@ async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, wo
     unit = await sign_in_client(client, "so-y-te")
     body = await proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
     answer = await unit.act("/nominations", body, language="vi")
-    assert code(answer) == (422, refusal)
+    assert read_problem(answer) == (422, refusal)
     problem = answer.json()
     assert not [one for one in words if one not in problem["detail"]], problem["detail"]
     codes = problem["facts"].get("known") or problem["facts"]["allowed"]
@@ -77,26 +87,26 @@ async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, wo
 
 async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     unit = await sign_in_client(client, "ban-dan-toc")
-    key = fresh_key()
+    key = make_unique_key()
     body = await proposal(unit, "ban-dan-toc")
     assert (await unit.act("/nominations", body, key=key)).status_code == 201
     where = f"/nominations/{ROUND}.ban-dan-toc.{MERIT}"
     reused = await unit.act(f"{where}/withdrawal", {"reason": "Nhầm"}, key=key)
-    assert code(reused) == (409, "idempotency_key_reused")
+    assert read_problem(reused) == (409, "idempotency_key_reused")
     assert (await unit.read(where))["stage"] == "in_bloc"
 
 
 async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(client):
-    unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), fresh_key(), fresh_key()
+    unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), make_unique_key(), make_unique_key()
     body = await proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)
     other = await unit.act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
-    assert code(other) == (409, "idempotency_key_reused")
+    assert read_problem(other) == (409, "idempotency_key_reused")
     where = f"/nominations/{ROUND}.so-thong-tin.{MERIT}/withdrawal"
     gone = await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)
     # The case has ended; the book still knows what was asked.
     late = await unit.act(where, {"reason": "Lý do khác"}, key=withdrawing)
-    assert code(late) == (409, "idempotency_key_reused")
+    assert read_problem(late) == (409, "idempotency_key_reused")
     assert (await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)).json() == gone.json()
     assert (await unit.act("/nominations", body, key=key)).json() == first.json()
 
@@ -105,22 +115,22 @@ async def test_an_act_without_a_key_is_not_done(client):
     unit = await sign_in_client(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     answer = await client.post("/api/v1/nominations", json=body, headers=unit.headers)
-    assert code(answer) == (400, "idempotency_key_missing")
+    assert read_problem(answer) == (400, "idempotency_key_missing")
     missing = await unit.ask(f"/nominations/{ROUND}.so-van-hoa.{MERIT}")
-    assert code(missing) == (404, "unknown")
+    assert read_problem(missing) == (404, "unknown")
 
 
 async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     unit = await sign_in_client(client, "so-lao-dong")
-    body, key = await proposal(unit, "so-lao-dong"), fresh_key()
+    body, key = await proposal(unit, "so-lao-dong"), make_unique_key()
     first = await unit.act("/nominations", body, key=key)
     where = f"/nominations/{ROUND}.so-lao-dong.{MERIT}"
-    withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, fresh_key()
+    withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, make_unique_key()
     gone = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert (gone.status_code, gone.json()["stage"]) == (200, "withdrawn")
     again = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert again.json() == gone.json(), "the workflow has ended; the book has not"
-    assert code(await unit.act(f"{where}/withdrawal", withdrawal)) == (409, "wrong_stage")
+    assert read_problem(await unit.act(f"{where}/withdrawal", withdrawal)) == (409, "wrong_stage")
     assert (await unit.act("/nominations", body, key=key)).json() == first.json()
     proposed_again = await unit.act("/nominations", body | {"ground_id": "collective_contribution"})
     assert (proposed_again.status_code, proposed_again.json()["sequence"]) == (201, 3)
@@ -148,14 +158,14 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
 async def test_a_proposal_that_may_not_be_made_is_refused_by_name(client, login, changed, expected):
     unit = await sign_in_client(client, login)
     body = await proposal(unit, "so-van-hoa") | changed
-    assert code(await unit.act("/nominations", body)) == expected
+    assert read_problem(await unit.act("/nominations", body)) == expected
 
 
 async def test_a_paper_that_was_never_handed_in_is_refused(client):
     unit = await sign_in_client(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
-    assert code(await unit.act("/nominations", body)) == (422, "document_missing")
+    assert read_problem(await unit.act("/nominations", body)) == (422, "document_missing")
 
 
 async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
@@ -166,9 +176,9 @@ async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     for login in ("so-y-te", "kiem-toan", "so-noi-vu", "chu-tich"):
         assert (await (await sign_in_client(client, login)).ask(where)).status_code == 200, login
     outsider = await sign_in_client(client, "so-tai-chinh")
-    assert code(await outsider.ask(where)) == (404, "unknown")
-    assert code(await outsider.ask(f"{where}/history")) == (404, "unknown")
-    assert code(await outsider.ask(f"/rounds/{ROUND}")) == (404, "unknown")
+    assert read_problem(await outsider.ask(where)) == (404, "unknown")
+    assert read_problem(await outsider.ask(f"{where}/history")) == (404, "unknown")
+    assert read_problem(await outsider.ask(f"/rounds/{ROUND}")) == (404, "unknown")
     found = await outsider.read_list("/nominations", round_id=ROUND)
     assert found == []
     chain = f"nomination:{ROUND}.so-khoa-hoc.{MERIT}"
@@ -177,7 +187,7 @@ async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     by_id = {"nomination_id": chain.partition(":")[2]}
     assert await outsider.read_list("/history", **by_id) == []
     assert await unit.read_list("/history", **by_id) == await unit.read_list("/history", chain=chain)
-    assert code(await unit.ask("/history", chain="round:x", **by_id)) == (422, "request_invalid")
+    assert read_problem(await unit.ask("/history", chain="round:x", **by_id)) == (422, "request_invalid")
 
 
 async def test_a_list_is_given_in_pages_that_miss_nothing(client):
@@ -192,8 +202,8 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client):
         if not cursor or len(seen) >= len(whole):
             break
     assert seen[: len(whole)] == [(one["entry"]["chain"], one["sequence"]) for one in whole]
-    assert code(await reader.ask("/history", cursor="not-one")) == (400, "cursor_invalid")
-    assert code(await reader.ask("/history", limit=0)) == (422, "request_invalid")
+    assert read_problem(await reader.ask("/history", cursor="not-one")) == (400, "cursor_invalid")
+    assert read_problem(await reader.ask("/history", limit=0)) == (422, "request_invalid")
 
 
 async def test_scores_are_refused_by_name(client):
@@ -205,7 +215,7 @@ async def test_scores_are_refused_by_name(client):
         ({"unit_id": "ban-dan-toc", "score": "NaN"}, (422, "request_invalid")),
         ({"unit_id": "ban-dan-toc", "score": "9", "sorce": 1}, (422, "request_invalid")),
     ):
-        assert code(await unit.act(path, body)) == expected, body
+        assert read_problem(await unit.act(path, body)) == expected, body
     await unit.do(path, {"unit_id": "ban-dan-toc", "score": "96.5"})
     lines = (await unit.read(f"/rounds/{ROUND}"))["scores"]
     assert {"96.5"} == {one["self_score"] for one in lines if one["unit_id"] == "ban-dan-toc"}
@@ -216,7 +226,7 @@ async def test_outside_a_bloc_the_year_must_have_begun(client):
     body = await proposal(unit, "so-y-te", "excellent_labour_collective")
     del body["round_id"]
     ahead = await unit.act("/nominations", body | {"year": 8999})
-    assert code(ahead) == (422, "year_ahead")
+    assert read_problem(ahead) == (422, "year_ahead")
 
 
 async def test_the_workflow_of_a_case_reports_where_it_stands(client):
@@ -229,7 +239,7 @@ async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     assert found["run_id"]
     assert found["status"]["stage"] == "in_bloc"
     assert found["status"]["last_act"]["hash"] == sent.json()["hash"]
-    assert code(await outsider.ask(where)) == (404, "unknown")
+    assert read_problem(await outsider.ask(where)) == (404, "unknown")
     bloc = await unit.read(f"/rounds/{ROUND}/workflow")
     assert bloc["status"]["stage"] == "scoring"
 

@@ -11,19 +11,24 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import store
-from tests.api.callers import code, sign_in_client
-from tests.factories.databases import settle
-from tests.fixtures.province import rule_packs
+from tests.api.callers import read_problem, sign_in_client
+from tests.factories.databases import set_up_province
+from tests.fixtures.province import load_rule_packs
 
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
 
 
 def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
 
     def meant(typed: str) -> tuple[str, str]:
         finder = NomineeFinder(
-            sqlite_database, sqlite_database.records.get_unit_histories(), samples.officer(UNIT), UNIT, {}, samples.NOW
+            sqlite_database,
+            sqlite_database.records.get_unit_histories(),
+            samples.build_officer(UNIT),
+            UNIT,
+            {},
+            samples.NOW,
         )
         said = Candidature(UNIT, "award", 2026, subject_kind=SubjectKind.INDIVIDUAL, subject_name=typed)
         found = finder.find_one(TypedNominee(said, states_workplace=False)).candidature
@@ -54,40 +59,40 @@ async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_
     first = await office.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
     assert first["chain"] == "unit:xa-dong-hoa"
     again = await office.act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
-    assert code(again) == (409, "name_taken")
+    assert read_problem(again) == (409, "name_taken")
     await office.do_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
     await office.do("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
     again = await office.act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
-    assert code(again) == (409, "name_taken")
+    assert read_problem(again) == (409, "name_taken")
 
 
 async def test_a_units_kind_is_set_by_whoever_manages_units(without_temporal, office):
     unit = await sign_in_client(without_temporal, "so-y-te")
     title = {"award_id": "exemplary_commune"}
     refused = await unit.act("/nominations", title)
-    assert code(refused) == (422, "award_for_others")
+    assert read_problem(refused) == (422, "award_for_others")
     assert refused.json()["facts"]["kind"] == "department"
-    assert code(await unit.act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
+    assert read_problem(await unit.act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
     await office.do("/units/so-y-te/kind", {"kind": "commune"})
     assert (await office.read("/units/so-y-te"))["kind"] == "commune"
-    assert code(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
+    assert read_problem(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
 
 
 async def test_two_units_at_work_have_two_abbreviations(office):
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
     refused = await office.act("/units", school)
-    assert code(refused) == (409, "short_name_taken")
+    assert read_problem(refused) == (409, "short_name_taken")
     assert refused.json()["concerns"] == ["short_name"]
     await office.do("/units", {**school, "short_name": "THPT C"}, 201)
 
 
 async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
     step = samples.opened_round(2023)
-    rules, line = rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
+    rules, line = load_rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     pack_fields = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **pack_fields)
     sqlite_database.cases.record_round(replace(step, state=launched))
     aims = {"unit_id": "ban-dan-toc", "award_ids": ["exemplary_commune"], "targets": "Dẫn đầu"}
     where = f"/rounds/{launched.id}/registrations"
     refused = await unit.act(where, aims)
-    assert code(refused) == (422, "award_for_others"), refused.text
+    assert read_problem(refused) == (422, "award_for_others"), refused.text

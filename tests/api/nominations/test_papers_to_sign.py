@@ -13,11 +13,11 @@ from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
-from tests.adapters.persistence.samples import someone, store
-from tests.api.callers import API, MERIT, code, fresh_key, sign_in_client
+from tests.adapters.persistence.samples import build_actor, store
+from tests.api.callers import API, MERIT, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 PROPOSAL_BODY = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
@@ -58,7 +58,7 @@ async def test_a_draft_shows_no_record_of_another_unit(without_temporal, sqlite_
     unit = await sign_in_client(without_temporal, "so-khoa-hoc")
     for subject_id in ("nam", "ban-dan-toc"):
         refused = await unit.act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
-        assert code(refused) == (404, "unknown")
+        assert read_problem(refused) == (404, "unknown")
 
 
 async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(caller, service):
@@ -67,7 +67,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     case = await unit.open_case("/nominations", proposal)
     database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
     subject = database.records.get_nomination(case).subject_id
-    body = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    body = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
     evidence = DocumentReference(**(await unit.dossier())[0])
@@ -87,10 +87,10 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
 async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_temporal, kind):
     unit = await sign_in_client(without_temporal, "so-khoa-hoc")
-    headers = unit.headers | {"Idempotency-Key": fresh_key()}
-    files = {kind: ("a.pdf", pdf("A paper"))}
+    headers = unit.headers | {"Idempotency-Key": make_unique_key()}
+    files = {kind: ("a.pdf", build_plain_pdf("A paper"))}
     sent = await without_temporal.post(f"{API}/nominations", data=PROPOSAL_BODY, files=files, headers=headers)
-    assert code(sent) == (422, "request_invalid")
+    assert read_problem(sent) == (422, "request_invalid")
     assert "dossier" in sent.text
 
 

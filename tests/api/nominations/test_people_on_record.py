@@ -3,7 +3,7 @@
 from datetime import datetime
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import ApiClient, Json, code, sign_in_client
+from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 
 YEAR = datetime.now(HANOI).year
 PERSON = "hoang-thi-b"
@@ -16,7 +16,7 @@ async def proposal(unit: ApiClient, unit_id: str) -> Json:
 
 async def test_a_person_put_forward_has_a_record_that_their_unit_manages(caller):
     unit, other = await sign_in_client(caller, "bao-hiem"), await sign_in_client(caller, "cao-dang")
-    assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
+    assert read_problem(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
@@ -37,5 +37,5 @@ async def test_a_person_put_forward_has_a_record_that_their_unit_manages(caller)
     rules = {one["rule"] for one in (await unit.read(f"{where}/eligibility"))["findings"]}
     assert {"subject", "one_reward"} <= rules
     refused = await other.act("/nominations", await proposal(other, "cao-dang"))
-    assert code(refused) == (404, "unknown")
-    assert code(await other.ask(f"/subjects/{PERSON}")) == (404, "unknown")
+    assert read_problem(refused) == (404, "unknown")
+    assert read_problem(await other.ask(f"/subjects/{PERSON}")) == (404, "unknown")

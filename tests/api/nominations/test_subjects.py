@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.api.callers import Json, code, fresh_key, sign_in_client
+from tests.api.callers import Json, make_unique_key, read_problem, sign_in_client
 
 UNIT = "/subjects/ban-dan-toc"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
@@ -10,33 +10,33 @@ RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"
 
 async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, office):
     before = (await unit.read(UNIT))["facts"]
-    key = fresh_key()
+    key = make_unique_key()
     declared = await unit.act(f"{UNIT}/facts", RATING, key=key)
     again = await unit.act(f"{UNIT}/facts", RATING, key=key)
     assert (declared.status_code, again.json()) == (201, declared.json())
     other = RATING | {"content": {"year": 2021, "level": "good"}}
     refused = await unit.act(f"{UNIT}/facts", other, key=key)
-    assert code(refused) == (409, "idempotency_key_reused")
+    assert read_problem(refused) == (409, "idempotency_key_reused")
     facts = (await unit.read(UNIT))["facts"]
     (fact,) = [one for one in facts if one not in before]
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     path = f"{UNIT}/facts/{fact['id']}"
-    assert code(await unit.act(f"{path}/confirm", {})) == (403, "not_authorised")
+    assert read_problem(await unit.act(f"{path}/confirm", {})) == (403, "not_authorised")
     confirmed = await office.act(f"{path}/confirm", {})
     assert confirmed.json()["stage"] == "confirmed"
-    assert code(await office.act(f"{path}/confirm", {})) == (409, "wrong_stage")
-    assert code(await office.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
+    assert read_problem(await office.act(f"{path}/confirm", {})) == (409, "wrong_stage")
+    assert read_problem(await office.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
     struck = await office.act(f"{path}/strike", {"reason": "Nhầm năm"})
     assert struck.json()["stage"] == "struck"
 
 
 async def test_only_the_standing_body_closes_a_year_and_only_once(unit, office):
     path = f"{UNIT}/years/2019/close"
-    assert code(await unit.act(path, {})) == (403, "not_authorised")
+    assert read_problem(await unit.act(path, {})) == (403, "not_authorised")
     assert (await office.act(path, {})).json()["stage"] == "year_closed"
-    assert code(await office.act(path, {})) == (409, "wrong_stage")
-    assert code(await office.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
-    assert code(await office.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
+    assert read_problem(await office.act(path, {})) == (409, "wrong_stage")
+    assert read_problem(await office.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
+    assert read_problem(await office.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
 
 
 IMPOSSIBLE: dict[str, Json] = {
@@ -54,25 +54,25 @@ IMPOSSIBLE: dict[str, Json] = {
 @pytest.mark.parametrize("field", IMPOSSIBLE)
 async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
     refused = await unit.act(f"{UNIT}/facts", IMPOSSIBLE[field])
-    assert code(refused) == (422, "fact_invalid")
+    assert read_problem(refused) == (422, "fact_invalid")
     assert refused.json()["facts"]["field"] == field
 
 
 async def test_nobody_speaks_for_another_unit_or_reads_its_record(without_temporal):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(without_temporal, login)
-        assert code(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
-        assert code(await outsider.ask(UNIT)) == (404, "unknown"), login
-        assert code(await outsider.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
+        assert read_problem(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
+        assert read_problem(await outsider.ask(UNIT)) == (404, "unknown"), login
+        assert read_problem(await outsider.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
 async def test_a_subject_a_fact_and_a_paper_must_be_there(office):
-    assert code(await office.ask("/subjects/nobody")) == (404, "unknown")
-    assert code(await office.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
-    assert code(await office.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
+    assert read_problem(await office.ask("/subjects/nobody")) == (404, "unknown")
+    assert read_problem(await office.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
+    assert read_problem(await office.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
     paper = {"sha256": "ab" * 32, "size": 1, "media_type": "application/pdf"}
     missing = await office.act(f"{UNIT}/facts", RATING | {"evidence": paper})
-    assert code(missing) == (422, "document_missing")
+    assert read_problem(missing) == (422, "document_missing")
 
 
 async def test_a_unit_finds_its_own_subjects(unit):

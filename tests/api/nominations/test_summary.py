@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.api.callers import API, code, sign_in_client
+from tests.api.callers import API, read_problem, sign_in_client
 from tests.pages.signing_in import open_as
 
 AWARDED = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
@@ -76,6 +76,6 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
     english.cookies.clear()
 
     stranger = await sign_in_client(english, "so-tai-chinh")
-    assert code(await stranger.ask(f"{path}/summary")) == (404, "unknown")
+    assert read_problem(await stranger.ask(f"{path}/summary")) == (404, "unknown")
     assert (await english.get(f"{API}{path}/summary")).status_code == 401
     await unit.do(f"{path}/withdrawal", {"reason": "Đã thử xong"})

@@ -15,9 +15,9 @@ from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import BlocYear
 from suyton.domain.units.own_rule_requests import SetAllowance
-from tests.api.callers import MERIT, fresh_key, sign_in_client
+from tests.api.callers import MERIT, make_unique_key, sign_in_client
 from tests.factories.people_office import PeopleOffice
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app, visit
@@ -35,7 +35,7 @@ async def january(sqlite_database, tmp_path):
 
 
 def fill_defaults(office, own_rules=None, **fields):
-    rulebooks = SimpleNamespace(in_force=lambda _: rule_packs().apply_province_rules(own_rules or OwnRules()))
+    rulebooks = SimpleNamespace(in_force=lambda _: load_rule_packs().apply_province_rules(own_rules or OwnRules()))
     candidature, omitted = Candidature(UNIT, year=0, **fields), ["year", "round_id", "subject_kind"]
     return proposal_defaults.fill_proposal_defaults(
         office.database, rulebooks, office.actor(UNIT), candidature, omitted
@@ -96,7 +96,7 @@ async def test_form_and_list_question_merit_of_the_year_that_has_just_begun(janu
 
 
 async def test_a_proposal_that_is_sent_again_after_its_year_has_closed_stays_one_act(caller, monkeypatch):
-    unit, key = await sign_in_client(caller, "so-giao-duc"), fresh_key()
+    unit, key = await sign_in_client(caller, "so-giao-duc"), make_unique_key()
     body, receipts = WORKER | {"dossier": await unit.dossier()}, []
     for day in (date(2026, 3, 31), date(2026, 4, 1)):
         stopped = type(

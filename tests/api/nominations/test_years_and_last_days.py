@@ -12,7 +12,7 @@ from suyton.domain.rules.terms import CommendationKind, UnitKind
 from suyton.papers.merits import format_merit_citation
 from tests.adapters.persistence import samples
 from tests.adapters.rules.test_own_awards import CITED, load_file
-from tests.api.callers import MERIT, code, sign_in_client
+from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.domain import cases
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
@@ -34,14 +34,14 @@ def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
     assert not rulebook.counts_school_years(CommendationKind.SUDDEN, UnitKind.SCHOOL)
 
     def is_late_in_august(**fields):
-        case = replace(cases.nomination(), year=2026, **fields)
+        case = replace(cases.build_nomination(), year=2026, **fields)
         return bool(find_dossier_lateness(case, rulebook.award(MERIT), datetime(2026, 8, 1, tzinfo=UTC)))
 
     assert is_late_in_august(unit_kind=UnitKind.SCHOOL)
     assert not is_late_in_august(unit_kind=UnitKind.DEPARTMENT)
     assert is_late_in_august(kind=CommendationKind.MOVEMENT, movement_last_day=date(2026, 3, 31))
     for bloc, maximum in (("vhxh", 1000), ("another", 100)):
-        assert get_total_only_scale(replace(cases.bloc_round(), bloc_id=bloc), rulebook) == TotalScale(maximum)
+        assert get_total_only_scale(replace(cases.build_round(), bloc_id=bloc), rulebook) == TotalScale(maximum)
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
     ],
 )
 def test_a_citation_names_the_school_year(ground, ending):
-    case = replace(cases.nomination(), year=2026, is_school_year=True, ground_id=ground)
+    case = replace(cases.build_nomination(), year=2026, is_school_year=True, ground_id=ground)
     assert format_merit_citation(case).endswith(ending)
 
 
@@ -62,7 +62,7 @@ async def test_a_school_sees_its_year_and_last_day(admin, without_temporal, sqli
     await admin.do(RULES, SOURCE | {"rule": "policy.school_year_units", "value": ["school"]})
     await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["10/7"]})
     await admin.do(RULES, SOURCE | {"rule": "bloc_score_maximum.vhxh", "value": ["1000"]})
-    assert code(await admin.act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0] == 404
+    assert read_problem(await admin.act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0] == 404
     assert "Thang điểm của từng khối: Khối" in (await open_as(without_temporal, "quan-tri", "/rules")).words
     for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
         await open_page(without_temporal, f"/rules/own{rule}")
@@ -92,7 +92,11 @@ async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(office,
 
     async def set_last_day(**body):
         answer = await office.act(f"{movement}/last-day", body)
-        return (await office.read_list("/movements"))[0]["dossiers_due_on"] if answer.is_success else code(answer)[1]
+        return (
+            (await office.read_list("/movements"))[0]["dossiers_due_on"]
+            if answer.is_success
+            else read_problem(answer)[1]
+        )
 
     assert await set_last_day(dossiers_due_on="2026-03-31") == "2026-03-31"
     assert await set_last_day(conference_on="2026-04-20", days_before=5) == "2026-04-15"

@@ -9,7 +9,7 @@ from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.ballot.published import PublishedCount
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
 
@@ -67,15 +67,15 @@ async def test_every_receipt_is_in_the_published_list_and_every_hash_is_a_receip
 
 async def test_before_the_count_there_is_nothing_to_read(hall, client):
     voter = await sign_in_client(client, hall.voters[0])
-    assert code(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
+    assert read_problem(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
     hall.close()
-    assert code(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
+    assert read_problem(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
 async def test_an_outsider_learns_not_even_that_there_is_such_a_ballot(hall, client, login):
     await counted(hall, client)
     outsider = await sign_in_client(client, login)
-    assert code(await outsider.ask(f"{hall.ballot_path}/count")) == (404, "unknown")
-    assert code(await outsider.ask("/ballots/none/count")) == (404, "unknown")
+    assert read_problem(await outsider.ask(f"{hall.ballot_path}/count")) == (404, "unknown")
+    assert read_problem(await outsider.ask("/ballots/none/count")) == (404, "unknown")
     assert (await client.get(f"/api/v1{hall.ballot_path}/count")).status_code == 401

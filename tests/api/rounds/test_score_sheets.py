@@ -8,10 +8,10 @@ import pytest
 from openpyxl import load_workbook
 
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import ApiClient, Json, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.files import saved
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 ROUND = "/rounds/2023.kinh-te"
 LEADER, DEPUTY, UNIT, OTHER = "so-tai-chinh", "so-xay-dung", "so-nong-nghiep", "so-cong-thuong"
@@ -31,7 +31,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     service.database.organisation.save_bloc_year(year)
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         leader = await sign_in_client(client, LEADER)
-        opening = {"bloc_id": "kinh-te", "year": 2023, "scores_due_at": in_days(5)}
+        opening = {"bloc_id": "kinh-te", "year": 2023, "scores_due_at": format_days_ahead(5)}
         opened = await leader.act("/rounds", opening, key="open-2023.kinh-te")
         assert opened.status_code == 201, opened.text
         yield client
@@ -45,7 +45,7 @@ def sheet(proof: Json | None, points: str = "58") -> list[Json]:
     ]
 
 
-PROOF = pdf("sheets")
+PROOF = build_plain_pdf("sheets")
 """Handed in by nobody else."""
 
 
@@ -62,11 +62,11 @@ async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(cli
 
 async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
-    assert code(await unit.act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
+    assert read_problem(await unit.act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
 
     short = {**TABLE, "criteria": CRITERIA[1:]}
-    assert code(await leader.act(f"{ROUND}/score-table", short)) == (422, "table_sum_wrong")
-    assert code(await unit.act(f"{ROUND}/score-table", TABLE)) == (403, "not_authorised")
+    assert read_problem(await leader.act(f"{ROUND}/score-table", short)) == (422, "table_sum_wrong")
+    assert read_problem(await unit.act(f"{ROUND}/score-table", TABLE)) == (403, "not_authorised")
     await leader.do_twice(f"{ROUND}/score-table", TABLE)
 
 
@@ -79,12 +79,12 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
     points["E4"], points["E5"] = 61, "nhiều"
 
     async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
-        headers = {"Idempotency-Key": key or fresh_key(), "Accept-Language": language}
+        headers = {"Idempotency-Key": key or make_unique_key(), "Accept-Language": language}
         files = {"file": ("phieu.xlsx", saved(workbook))}
         return await unit.client.post(where, files=files, headers=person.headers | headers)
 
     faulty = await send(unit)
-    assert code(faulty) == (422, "sheet_file_faulty")
+    assert read_problem(faulty) == (422, "sheet_file_faulty")
     detail = faulty.json()["detail"]
     assert "2 lỗi" in detail
     assert "!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in detail
@@ -92,14 +92,14 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
     assert "!E5: “nhiều” is not a number" in (await send(unit, "en")).json()["detail"]
     assert await unit.read(f"{ROUND}/sheets") == [], "nothing was taken"
     points["E4"], points["E5"] = 58.5, "39,5"
-    assert code(await send(unit)) == (422, "evidence_missing")
+    assert read_problem(await send(unit)) == (422, "evidence_missing")
     reference = ("I.1", proof["sha256"], proof["size"], proof["media_type"], proof["name"])
     for column, value in enumerate(reference, start=1):
         evidence.cell(4, column).value = value
-    assert code(await send(other)) == (422, "document_missing"), "the proof is another's"
+    assert read_problem(await send(other)) == (422, "document_missing"), "the proof is another's"
     await other.upload("minh-chung.pdf", "evidence", PROOF)
-    assert code(await send(other)) == (403, "not_authorised")
-    key = fresh_key()
+    assert read_problem(await send(other)) == (403, "not_authorised")
+    key = make_unique_key()
     first = await send(unit, key=key)
     assert first.status_code == 200, first.text
     assert (await send(unit, key=key)).json() == first.json()
@@ -111,41 +111,41 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
 async def the_unit_scores_itself(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     typed = {"unit_id": UNIT, "score": "99"}
-    assert code(await unit.act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
+    assert read_problem(await unit.act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
     bare = {**own, "lines": sheet(None)}
-    assert code(await unit.act(f"{ROUND}/self-sheets", bare)) == (422, "evidence_missing")
+    assert read_problem(await unit.act(f"{ROUND}/self-sheets", bare)) == (422, "evidence_missing")
     high = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(proof, "60.5")})
-    assert code(high) == (422, "points_out_of_range")
+    assert read_problem(high) == (422, "points_out_of_range")
     assert high.json()["facts"] == {"criterion": "I.1", "maximum": "60", "decimals": "1", "given": "60.5"}
-    assert code(await other.act(f"{ROUND}/self-sheets", own)) == (403, "not_authorised")
+    assert read_problem(await other.act(f"{ROUND}/self-sheets", own)) == (403, "not_authorised")
     lost = {**proof, "sha256": "0" * 64}
     gone = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(lost)})
-    assert code(gone) == (422, "document_missing")
+    assert read_problem(gone) == (422, "document_missing")
     await unit.do(f"{ROUND}/self-sheets", own)
 
 
 async def another_unit_checks(other: ApiClient) -> None:
     check: Json = {"unit_id": UNIT, "by_unit_id": OTHER, "table_version": 1, "lines": sheet(None, "57")}
     bare_check = await other.act(f"{ROUND}/sheet-checks", check)
-    assert code(bare_check) == (422, "criterion_unexplained")
+    assert read_problem(bare_check) == (422, "criterion_unexplained")
     assert "I.1" in bare_check.json()["detail"]
     check["lines"][0]["reason"] = "Một chỉ tiêu chậm"
     stale = {**check, "table_version": 2}
-    assert code(await other.act(f"{ROUND}/sheet-checks", stale)) == (409, "other_table")
+    assert read_problem(await other.act(f"{ROUND}/sheet-checks", stale)) == (409, "other_table")
     own_check = {**check, "unit_id": OTHER}
-    assert code(await other.act(f"{ROUND}/sheet-checks", own_check)) == (403, "own_score")
+    assert read_problem(await other.act(f"{ROUND}/sheet-checks", own_check)) == (403, "own_score")
     await other.do(f"{ROUND}/sheet-checks", check)
 
 
 async def the_conference_adopts(leader: ApiClient, other: ApiClient) -> None:
     finals: Json = {"table_version": 1, "finals": [{"unit_id": UNIT}]}
-    assert code(await leader.act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
-    assert code(await other.act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
+    assert read_problem(await leader.act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
+    assert read_problem(await other.act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
     whole = {"lines": sheet(None, "50"), "reason": "Khối chấm thay"}
     finals["finals"] += [{"unit_id": one, **whole} for one in (LEADER, DEPUTY, OTHER)]
     await leader.do(f"{ROUND}/sheet-adoption", finals)
     late = await leader.act(f"{ROUND}/score-table", {**TABLE, "reason": "Muộn"})
-    assert code(late) == (409, "wrong_stage")
+    assert read_problem(late) == (409, "wrong_stage")
 
 
 async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
@@ -162,4 +162,4 @@ async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
 
 async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(client):
     outsider = await sign_in_client(client, "so-y-te")
-    assert code(await outsider.ask(f"{ROUND}/sheets")) == (404, "unknown")
+    assert read_problem(await outsider.ask(f"{ROUND}/sheets")) == (404, "unknown")

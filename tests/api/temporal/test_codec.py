@@ -20,12 +20,12 @@ from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
 from suyton.domain.sitting.state import Opinion
-from tests.api.callers import Json, code, sign_in_client
+from tests.api.callers import Json, read_problem, sign_in_client
 from tests.domain.cases import NOW
 from tests.domain.sitting_cases import SECRETARY
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
 from tests.support.in_process import visit
 
 UI = "http://temporal.test"
@@ -52,8 +52,8 @@ def keys(tmp_path: Path) -> PayloadKeys:
 @pytest.fixture
 async def site(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> httpx.AsyncClient:
     """Run the service with encrypted payloads, configured for the Temporal Web UI."""
-    settle(sqlite_database)
-    settings = settings_for(tmp_path, temporal_ui_url=UI)
+    set_up_province(sqlite_database)
+    settings = build_test_settings(tmp_path, temporal_ui_url=UI)
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
     return visit(app)
 
@@ -119,11 +119,11 @@ async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(site, data):
 
 async def test_nobody_else_reads_it(site, keys):
     body = await encrypt_payloads(keys)
-    assert code(await site.post("/codec/decode", json=body)) == (401, "not_signed_in")
+    assert read_problem(await site.post("/codec/decode", json=body)) == (401, "not_signed_in")
     for login in ("ban-dan-toc", "so-noi-vu", "quan-tri"):
         headers = (await sign_in_client(site, login)).headers
         answer = await site.post("/codec/decode", json=body, headers=headers)
-        assert code(answer) == (404, "not_found")
+        assert read_problem(answer) == (404, "not_found")
 
 
 async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(site, keys):
@@ -147,4 +147,4 @@ async def test_what_is_no_payload_is_refused(site):
     headers = (await sign_in_client(site, "kiem-toan")).headers
     for body in (b"", b"[1]", b'{"payloads": "x"}', b"\xff"):
         answer = await site.post("/codec/decode", content=body, headers=headers)
-        assert code(answer) == (422, "request_invalid"), body
+        assert read_problem(answer) == (422, "request_invalid"), body

@@ -14,7 +14,16 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotReceipt, Choice
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import API, FLAG, ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import (
+    API,
+    FLAG,
+    ApiClient,
+    Json,
+    format_days_ahead,
+    make_unique_key,
+    read_problem,
+    sign_in_client,
+)
 from tests.fixtures.browser import served
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
@@ -43,7 +52,7 @@ async def own(voter: ApiClient, hall: Hall) -> list[Json]:
 
 
 async def test_a_paper_sent_again_is_the_same_paper(hall, client):
-    voter, key = await sign_in_client(client, VOTER), fresh_key()
+    voter, key = await sign_in_client(client, VOTER), make_unique_key()
     where = f"{hall.ballot_path}/papers"
     first = await voter.act(where, paper(hall), key=key)
     # Also with other choices on it: what is in is in, and the receipt tells nothing of it.
@@ -56,7 +65,7 @@ async def test_a_paper_sent_again_is_the_same_paper(hall, client):
 
 
 async def test_a_paper_sent_many_times_at_once_is_one_paper(hall, client):
-    voter, key = await sign_in_client(client, VOTER), fresh_key()
+    voter, key = await sign_in_client(client, VOTER), make_unique_key()
     sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
     assert {answer.status_code for answer in answers} == {200}
@@ -69,7 +78,7 @@ async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_fi
     sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall)) for _ in range(6))
     answers = await asyncio.gather(*sending)
     (taken,) = [answer for answer in answers if answer.status_code == 200]
-    assert [code(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
+    assert [read_problem(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
     assert await own(voter, hall) == [taken.json()]
     assert hall.check_agreement() == 1
 
@@ -86,7 +95,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
         return receipt
 
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
-        voter, key = await sign_in_client(line, VOTER), fresh_key()
+        voter, key = await sign_in_client(line, VOTER), make_unique_key()
         monkeypatch.setattr(acts.votes, "cast_vote", answering_nobody)
         request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
         await _hang_up(site, request, after=committed)
@@ -98,14 +107,14 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
         assert again.json()["paper"] == hashed.entry.facts["paper"]
         # And for whoever no longer knows the key: refused, and the receipt is there to fetch.
         resent = await voter.act(f"{hall.ballot_path}/papers", paper(hall))
-        assert code(resent) == (409, "already_voted")
+        assert read_problem(resent) == (409, "already_voted")
         assert await own(voter, hall) == [again.json()]
     assert hall.check_agreement() == 1
 
 
 async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall):
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
-        voter, key = await sign_in_client(line, VOTER), fresh_key()
+        voter, key = await sign_in_client(line, VOTER), make_unique_key()
         request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
         sent = asyncio.Event()
         sent.set()
@@ -133,7 +142,7 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     answers = await asyncio.gather(*map(sending, voters))
     taken = [answer.json() for answer in answers if answer.status_code == 200]
     assert taken
-    refused = [code(answer) for answer in answers if answer.status_code != 200]
+    refused = [read_problem(answer) for answer in answers if answer.status_code != 200]
     assert refused == [(409, "ballot_closed")] * (len(voters) - len(taken))
     assert hall.check_agreement() == await closed == len(taken)
     held = [receipt for voter in voters for receipt in await own(voter, hall)]
@@ -148,7 +157,7 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, clie
         for login in logins:
             outsider = await sign_in_client(client, login)
             answer = await outsider.act(f"{hall.ballot_path}/papers", paper(hall))
-            assert code(answer) == expected, login
+            assert read_problem(answer) == expected, login
             assert await own(outsider, hall) == []
     assert hall.check_agreement() == 0
 
@@ -158,7 +167,7 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)
     unit = await sign_in_client(caller, units[0])
-    opening = {"bloc_id": year.bloc_id, "year": year.year, "scores_due_at": in_days(5)}
+    opening = {"bloc_id": year.bloc_id, "year": year.year, "scores_due_at": format_days_ahead(5)}
     proposal = {
         "round_id": build_round_id(year.bloc_id, year.year),
         "unit_id": units[0],
@@ -168,7 +177,7 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
     }
     records = service.database.records
     for path, body in (("/rounds", opening), ("/nominations", proposal)):
-        key = fresh_key()
+        key = make_unique_key()
         receipt = await unit.do(path, body, 201, key=key)
         written_meanwhile = Mock(wraps=records.find_act_receipt, side_effect=[None, DEFAULT])
         with patch.object(records, "find_act_receipt", written_meanwhile):

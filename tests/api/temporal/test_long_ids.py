@@ -10,7 +10,7 @@ from suyton.domain.decision.requests import Number
 from suyton.domain.nomination.candidature import Candidature, build_adjacent_attempt_ids
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 
 START = "2023.ban-dan-toc.bang-khen."
 
@@ -39,7 +39,7 @@ def test_the_attempts_of_a_shortened_id_lead_to_each_other():
 
 
 def test_the_long_id_of_an_earlier_release_is_found_so_that_nobody_is_proposed_twice(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     candidature = build_candidature(269)
     assert choose_attempt(sqlite_database, candidature) == candidature
     assert not sqlite_database.upgrades.has_overlong_nomination_id()
@@ -50,7 +50,7 @@ def test_the_long_id_of_an_earlier_release_is_found_so_that_nobody_is_proposed_t
 
 
 def test_the_update_id_of_a_bulk_act_fits_also_on_a_retry_and_keeps_its_beginning():
-    act = SentAct("d-1", Number(samples.officer("ban-dan-toc")), f"bulk:{'ế' * 244}")
+    act = SentAct("d-1", Number(samples.build_officer("ban-dan-toc")), f"bulk:{'ế' * 244}")
     assert len(act.with_fresh_update_id().update_id.encode()) <= 255
     assert act.id.startswith(f"{act.request.actor.account_id}:bulk:")
     assert act.id != replace(act, key=f"{act.key}2").id

@@ -8,14 +8,14 @@ import pytest
 from api.services.temporal import placing, sender
 from api.web.auth.identity import LANGUAGE_COOKIE
 from suyton.domain.nomination.procedure import NominationAct
-from tests.api.callers import MERIT, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import MERIT, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.factories.long_lists import enter_appraised
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.signing_in import sign_in
 from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.papers.plain_papers import SECRET
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 
 A = NominationAct
 UNIT = "ban-dan-toc"
@@ -23,7 +23,7 @@ UNIT = "ban-dan-toc"
 
 @pytest.fixture
 async def service(tmp_path):
-    async with running_dev_server() as server, running(server.client, tmp_path) as own:
+    async with running_dev_server() as server, run_service(server.client, tmp_path) as own:
         yield own
 
 
@@ -53,9 +53,9 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     async def after(path, act, next_act):
         """Send the next act while the list is held, and see that it waits and is then done."""
         progress = {"placed": BATCH, "total": NAMES}
-        await until(lambda: office.read(f"{path}/placing"), lambda now: now == progress)
+        await wait_until(lambda: office.read(f"{path}/placing"), lambda now: now == progress)
         before, sent = len(waits), asyncio.create_task(next_act)
-        await until(lambda: len(waits) > before or sent.done())
+        await wait_until(lambda: len(waits) > before or sent.done())
         assert not sent.done(), sent.result()
         case_type, _, case_id = path[1:].partition("s/")
         await release(service.client, f"{case_type}:{case_id}", act)
@@ -63,34 +63,34 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
 
     async def sign_and_issue(path):
         await signer.do(f"{path}/signature", {"secret": SECRET})
-        key = fresh_key()
+        key = make_unique_key()
         receipt = await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key)
         assert await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key) == receipt
 
-    body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(0.001), "nomination_ids": ids}
+    body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.001), "nomination_ids": ids}
     receipt = await secretary.do_twice("/sittings", body, 201)
     sitting = f"/sittings/{receipt['chain'].partition(':')[2]}"
     assert waits == []
-    await until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
+    await wait_until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
     await check_page(service, sitting)
-    assert code(await unit.ask(f"{sitting}/placing")) == (404, "unknown")
+    assert read_problem(await unit.ask(f"{sitting}/placing")) == (404, "unknown")
 
     seats = [one["account_id"] for one in (await secretary.read(sitting))["seats"]]
-    presence = {"present": seats, "closes_at": in_days(1), "postpone_to": in_days(7)}
+    presence = {"present": seats, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
     await after(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
         member = await sign_in_client(caller, seat)
         paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
         assert paper.is_success, paper.text
-    await until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
+    await wait_until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
 
     body = {"award_id": MERIT, "title": "Tặng", "nomination_ids": ids, "signer_id": "pho-chu-tich"}
     grant = f"/decisions/{await after(sitting, A.RECOMMEND, office.open_case('/decisions', body))}"
-    await until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
+    await wait_until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
     await check_page(service, grant)
     await after(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
-    assert code(await unit.ask(f"{grant}/placing")) == (404, "unknown")
+    assert read_problem(await unit.ask(f"{grant}/placing")) == (404, "unknown")
 
     body = {"title": "Hủy", "signer_id": "pho-chu-tich", "nomination_ids": ids, "reason": "Sai"}
     cancelling = office.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})
@@ -131,6 +131,6 @@ async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(se
 
     monkeypatch.setattr(type(service.database.messages), "count_awaited", lambda *_: 1)
     monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
-    body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": ids}
-    assert code(await secretary.act("/sittings", body)) == (503, "unsettled")
+    body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": ids}
+    assert read_problem(await secretary.act("/sittings", body)) == (503, "unsettled")
     assert service.database.records.get_nomination(ids[0]).stage == "awaiting_council"

@@ -15,17 +15,17 @@ from suyton.domain.errors import ScoreMissing, Unsettled, WrongStage
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.round.requests import ExtendScoring
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import FLAG, ApiClient, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import FLAG, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 
 UNITS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
-MORE_TIME = {"until": in_days(6), "reason": "Chờ hai đơn vị"}
+MORE_TIME = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}
 
 
 async def opened(service: Service, leader: ApiClient, year: int) -> str:
     """A bloc's year of this test's own."""
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS))
-    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(5)}
+    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(5)}
     await leader.do("/rounds", opening, 201)
     return build_round_id("kinh-te", year)
 
@@ -42,7 +42,7 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
     leader = await sign_in_client(caller, UNITS[0])
     name = await opened(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
-    path, key = f"/rounds/{name}/scoring-extension", fresh_key()
+    path, key = f"/rounds/{name}/scoring-extension", make_unique_key()
     answers = await asyncio.gather(*(leader.act(path, MORE_TIME, key=key) for _ in range(5)))
     assert {one.status_code for one in answers} == {200}, [one.text for one in answers]
     runs = [run async for run in service.client.list_workflows(f"WorkflowId = 'round:{name}'")]
@@ -58,11 +58,11 @@ async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, call
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
     secretary = await sign_in_client(caller, "thu-ky")
-    sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": [nomination]}
+    sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": [nomination]}
     lost = await secretary.act("/sittings", sitting)
-    assert code(lost) == (503, "unsettled")
+    assert read_problem(lost) == (503, "unsettled")
     assert int(lost.headers["retry-after"]) > 0
-    assert code(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
+    assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
 async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, caller):
@@ -109,7 +109,7 @@ async def put_back(client: Client, workflow_id: str) -> None:
             workflow_execution=WorkflowExecution(workflow_id=workflow_id),
             reason="an older backup",
             workflow_task_finish_event_id=second,
-            request_id=fresh_key(),
+            request_id=make_unique_key(),
             reset_reapply_type=ResetReapplyType.RESET_REAPPLY_TYPE_NONE,
         )
     )

@@ -7,7 +7,7 @@ from temporalio.service import RPCError, RPCStatusCode
 
 from api.schemas.examples import NOMINATION
 from api.services.temporal.starts import RECHECK_SECONDS, StartOptionsBuilder
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from workflows.base.search_attributes import ALL
 from workflows.messages import NominationCase
 
@@ -27,7 +27,7 @@ class Visibility:
 
 
 async def attributes(starts):
-    case = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023))
+    case = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023))
     return (await starts.build_options(NOMINATION.chain, case))["search_attributes"]
 
 

@@ -6,7 +6,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.sitting import take_withdrawn_item_off_agenda
 from tests.factories.people_office import PeopleOffice
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 
 def test_a_sitting_whose_only_item_was_withdrawn_keeps_its_rules(sqlite_database):
@@ -14,6 +14,6 @@ def test_a_sitting_whose_only_item_was_withdrawn_keeps_its_rules(sqlite_database
     case = office.passed("a", route=(Station.APPRAISAL, Station.COUNCIL, Station.DECISION))
     sitting, _ = office.convene("s-1", [case])
     emptied = take_withdrawn_item_off_agenda(sitting, case.id, office.act(SYSTEM_ACTOR, "Rút")).state
-    rulebooks = ArchivedRulebooks(rule_packs(), sqlite_database.rulebooks)
+    rulebooks = ArchivedRulebooks(load_rule_packs(), sqlite_database.rulebooks)
     rebuilt = build_workflow_input(emptied, sqlite_database.records, rulebooks, reopens=False)
     assert (emptied.all_items, rebuilt.rulebook.pack_id) == ((), case.pack_id)

@@ -2,11 +2,11 @@
 
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import code, fresh_key, in_days, sign_in_client
+from tests.api.callers import format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.support.in_process import build_app, visit
 
 YEAR = 2021
-OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
+OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
 
 
 async def test_queries_are_answered_and_acts_must_be_retried_later(without_temporal):
@@ -14,22 +14,22 @@ async def test_queries_are_answered_and_acts_must_be_retried_later(without_tempo
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
         assert (await leader.ask(path)).status_code == 200, path
     answer = await leader.act("/rounds", OPENING)
-    assert code(answer) == (503, "engine_away")
+    assert read_problem(answer) == (503, "engine_away")
     assert int(answer.headers["retry-after"]) > 0
 
 
 async def test_a_refusal_is_given_even_while_temporal_is_unavailable(without_temporal):
     outsider = await sign_in_client(without_temporal, "ban-dan-toc")
-    assert code(await outsider.act("/rounds", OPENING)) == (403, "not_authorised")
+    assert read_problem(await outsider.act("/rounds", OPENING)) == (403, "not_authorised")
 
 
 async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(service, caller, tmp_path):
     app = await build_app(service.database, tmp_path)
-    opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": in_days(5)}
-    key = fresh_key()
+    opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": format_days_ahead(5)}
+    key = make_unique_key()
     async with visit(app) as client:
         leader = await sign_in_client(client, "so-tai-chinh")
-        assert code(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
+        assert read_problem(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
         back = await sign_in_client(caller, "so-tai-chinh")
         receipt = await back.do("/rounds", opening, 201, key=key)
         # The book alone is enough to answer an act that was done.
@@ -48,11 +48,11 @@ async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_ha
         leader, back = await sign_in_client(client, units[0]), await sign_in_client(caller, units[0])
         await back.do("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{build_round_id('kinh-te', YEAR)}/scoring-extension"
-        more_time, key = {"until": in_days(6), "reason": "Chờ hai đơn vị"}, fresh_key()
+        more_time, key = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}, make_unique_key()
         receipt = await back.do(path, more_time, key=key)
         # It stands in the book, and for all that is known here its workflow has forgotten it.
         again = await leader.act(path, more_time, key=key)
-        assert code(again) == (503, "entered_untold")
+        assert read_problem(again) == (503, "entered_untold")
         assert int(again.headers["retry-after"]) > 0
-        await back.do(path, more_time | {"until": in_days(7)})
+        await back.do(path, more_time | {"until": format_days_ahead(7)})
         assert await leader.do(path, more_time, key=key) == receipt

@@ -3,12 +3,12 @@
 from suyton.domain.ballot.ballot import LineResult, tally_ballot
 from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
+from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate, tally_of
 
 SLATE = (candidate("a", FLAG), *(candidate(name, MERIT) for name in "bcd"))
 RULES = {
-    FLAG: ballot_rule(Ratio(4, 5), Ratio(2, 3)),
-    MERIT: ballot_rule(Ratio(1, 2, more_than=True), Ratio(1, 2), quota=2),
+    FLAG: build_ballot_rule(Ratio(4, 5), Ratio(2, 3)),
+    MERIT: build_ballot_rule(Ratio(1, 2, more_than=True), Ratio(1, 2), quota=2),
 }
 BOX = ballot(SLATE, electorate=15, rules=RULES)
 

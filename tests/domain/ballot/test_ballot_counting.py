@@ -11,7 +11,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
+from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate, tally_of
 from tests.domain.tied_cases import results
 
 SHARES = (Ratio(4, 5), Ratio(9, 10), Ratio(2, 3), Ratio(1, 2), Ratio(0, 1), Ratio(1, 1))
@@ -60,32 +60,32 @@ def one_line(yes: int, no: int, electorate: int, rule: BallotRule) -> LineResult
 
 
 def test_an_absent_member_weighs_like_a_no_because_the_base_is_the_whole_membership():
-    four_fifths = ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3))
+    four_fifths = build_ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3))
     assert one_line(12, 0, 15, four_fifths) is LineResult.CARRIED
     assert one_line(11, 0, 15, four_fifths) is LineResult.BELOW_THRESHOLD
     assert one_line(11, 4, 15, four_fifths) is LineResult.BELOW_THRESHOLD
 
 
 def test_exactly_the_threshold_carries_and_one_less_does_not():
-    nine_tenths = ballot_rule(threshold=Ratio(9, 10), quorum=Ratio(0, 1))
+    nine_tenths = build_ballot_rule(threshold=Ratio(9, 10), quorum=Ratio(0, 1))
     assert one_line(9, 1, 10, nine_tenths) is LineResult.CARRIED
     assert one_line(8, 2, 10, nine_tenths) is LineResult.BELOW_THRESHOLD
 
 
 def test_nobody_is_carried_without_a_single_vote():
-    no_minimum = ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
+    no_minimum = build_ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
     assert one_line(0, 3, 10, no_minimum) is LineResult.BELOW_THRESHOLD
     assert one_line(1, 2, 10, no_minimum) is LineResult.CARRIED
 
 
 def test_a_missed_quorum_decides_nothing_however_the_papers_read():
-    assert one_line(6, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.QUORUM_MISSED
-    assert one_line(7, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.CARRIED
+    assert one_line(6, 0, 10, build_ballot_rule(quorum=Ratio(2, 3))) is LineResult.QUORUM_MISSED
+    assert one_line(7, 0, 10, build_ballot_rule(quorum=Ratio(2, 3))) is LineResult.CARRIED
 
 
 def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
     slate = (candidate(),)
-    rules = {FLAG: ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
+    rules = {FLAG: build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
     council = ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
     by_papers = replace(council, quorum_by_votes=True)
@@ -96,20 +96,20 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
 
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
-    strict, lenient = ballot_rule(quorum=Ratio(1, 1)), ballot_rule(quorum=Ratio(1, 2))
+    strict, lenient = build_ballot_rule(quorum=Ratio(1, 1)), build_ballot_rule(quorum=Ratio(1, 2))
     left = ballot((candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
     tally = tally_of(left, 6, [6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
 
 def test_an_empty_slate_counts_to_nothing():
-    tally = tally_ballot(ballot((), electorate=4, rules={FLAG: ballot_rule()}), [{}, {}])
+    tally = tally_ballot(ballot((), electorate=4, rules={FLAG: build_ballot_rule()}), [{}, {}])
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
 
 def three(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
     slate = tuple(candidate(name, MERIT) for name in ("a", "b", "c"))
-    rules = {MERIT: ballot_rule(threshold=Ratio(1, 2), quota=quota)}
+    rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota)}
     return results(tally_of(ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
 
 
@@ -158,8 +158,8 @@ def votes(draw: st.DrawFn) -> tuple[tuple[Candidate, ...], int, list[Choices]]:
 shares = st.sampled_from(SHARES[:4])
 rules_drawn = st.fixed_dictionaries(
     {
-        FLAG: st.builds(ballot_rule, shares, shares, st.sampled_from([None, 1, 2])),
-        MERIT: st.builds(ballot_rule, shares, shares, st.sampled_from([None, 0, 1, 2])),
+        FLAG: st.builds(build_ballot_rule, shares, shares, st.sampled_from([None, 1, 2])),
+        MERIT: st.builds(build_ballot_rule, shares, shares, st.sampled_from([None, 0, 1, 2])),
     }
 )
 
@@ -214,7 +214,7 @@ def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_on
 @given(votes(), st.data())
 def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     slate, electorate, papers = vote
-    rules = {award: ballot_rule(Ratio(4, 5), Ratio(1, 2)) for award in (FLAG, MERIT)}
+    rules = {award: build_ballot_rule(Ratio(4, 5), Ratio(1, 2)) for award in (FLAG, MERIT)}
     box = ballot(slate, electorate=electorate, rules=rules)
     lucky = data.draw(st.sampled_from(slate)).nomination_id
     changed: list[Choices] = list(papers)

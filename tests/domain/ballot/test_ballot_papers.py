@@ -17,7 +17,19 @@ from suyton.domain.ballot.ballot import (
 from suyton.domain.errors import NotAMark, NotOnRoll, PaperForeign, PaperIncomplete, TooManyMarks
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm
-from tests.domain.cases import COUNCIL, DAY, FLAG, MERIT, NOW, OTHER_UNIT, UNIT, ballot, ballot_rule, candidate, someone
+from tests.domain.cases import (
+    COUNCIL,
+    DAY,
+    FLAG,
+    MERIT,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    ballot,
+    build_actor,
+    build_ballot_rule,
+    candidate,
+)
 
 SLATE = (candidate("a"), candidate("b"))
 A, B = (item.nomination_id for item in SLATE)
@@ -25,17 +37,17 @@ A, B = (item.nomination_id for item in SLATE)
 
 def test_a_unit_votes_through_its_officer():
     box = ballot(SLATE, electorate=4)
-    assert get_voter_for_actor(box, someone(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
+    assert get_voter_for_actor(box, build_actor(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
 
 
 @pytest.mark.parametrize(
     "stranger",
     [
-        someone(Role.UNIT_OFFICER, "a-unit-of-another-bloc"),
-        someone(Role.UNIT_OFFICER, UNIT, until=NOW),
-        someone(Role.UNIT_OFFICER, UNIT, since=NOW + DAY),
-        someone(Role.BLOC_LEADER, UNIT),
-        someone(Role.COUNCIL_MEMBER, account_id=UNIT),
+        build_actor(Role.UNIT_OFFICER, "a-unit-of-another-bloc"),
+        build_actor(Role.UNIT_OFFICER, UNIT, until=NOW),
+        build_actor(Role.UNIT_OFFICER, UNIT, since=NOW + DAY),
+        build_actor(Role.BLOC_LEADER, UNIT),
+        build_actor(Role.COUNCIL_MEMBER, account_id=UNIT),
         Actor(UNIT, "an account named like the unit"),
     ],
     ids=["other bloc", "expired", "not yet", "leader role", "member named so", "no role"],
@@ -52,7 +64,7 @@ def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
 )
 def test_a_council_member_votes_in_person_while_appointed(until, account_id, may):
     box = ballot(SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),))
-    actor = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id=account_id, until=until)
+    actor = build_actor(Role.COUNCIL_MEMBER, COUNCIL, account_id=account_id, until=until)
     if may:
         assert get_voter_for_actor(box, actor, NOW) == Voter("m1", "Member 1")
     else:
@@ -61,7 +73,7 @@ def test_a_council_member_votes_in_person_while_appointed(until, account_id, may
 
 
 def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
-    rules = [AwardBallotRule(FLAG, ballot_rule())]
+    rules = [AwardBallotRule(FLAG, build_ballot_rule())]
     whole = {A: Choice.YES, B: Choice.ABSTAIN}
     assert validate_ballot_paper(SLATE, rules, whole) == whole
     with pytest.raises(PaperIncomplete) as missing:
@@ -87,8 +99,8 @@ def paper(rule: BallotRule, **marks: Choice) -> Choices:
 
 
 YES, NO, ABSTAIN = Choice
-CAPPED = replace(ballot_rule(quota=2), caps_yes=True)
-CHOSEN = replace(ballot_rule(quota=2), form=PaperForm.CHOOSE)
+CAPPED = replace(build_ballot_rule(quota=2), caps_yes=True)
+CHOSEN = replace(build_ballot_rule(quota=2), form=PaperForm.CHOOSE)
 
 
 def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_caps_it():
@@ -96,7 +108,7 @@ def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_
         paper(CAPPED, a=YES, b=YES, c=YES)
     assert refused.value.facts == {"award": MERIT, "most": "2", "marked": "3"}
     assert paper(CAPPED, a=YES, b=YES, c=ABSTAIN)[NAMES[1]] is YES
-    assert list(paper(ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
+    assert list(paper(build_ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
 
 
 def test_a_capped_paper_must_still_answer_for_everyone():
@@ -130,7 +142,7 @@ def test_nobody_abstains_from_a_candidate_who_is_marked_or_not():
 
 def test_each_award_of_a_slate_has_its_own_form_and_limit():
     slate = (candidate("a", FLAG), *THREE[:2])
-    rules = [AwardBallotRule(FLAG, ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOSEN)]
+    rules = [AwardBallotRule(FLAG, build_ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOSEN)]
     with pytest.raises(PaperIncomplete):
         validate_ballot_paper(slate, rules, {NAMES[0]: YES})
     whole = validate_ballot_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})

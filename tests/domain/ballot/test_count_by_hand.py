@@ -29,7 +29,7 @@ from suyton.domain.ballot.published import (
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
 from tests.domain.by_hand import HandRule, paper_error, results_of
-from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate
+from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
 REFUSED = (errors.OwnLine, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)
@@ -51,7 +51,7 @@ def rules(draw: st.DrawFn) -> BallotRule:
     quota = draw(st.sampled_from([None, 1, 2, 3]))
     most = draw(st.sampled_from([None, 1, 2]))
     return replace(
-        ballot_rule(draw(st.sampled_from(SHARES)), draw(st.sampled_from(SHARES[:2])), quota),
+        build_ballot_rule(draw(st.sampled_from(SHARES)), draw(st.sampled_from(SHARES[:2])), quota),
         tie=draw(st.sampled_from(TieRule)),
         form=form,
         choose_at_most=most if form is PaperForm.CHOOSE else None,
@@ -178,7 +178,7 @@ def tied_elections(draw: st.DrawFn) -> Election:
     units = [f"u{n:02}" for n in range(draw(st.integers(3, 6)))]
     slate = tuple(candidate(unit, MERIT) for unit in units[: draw(st.integers(2, 3))])
     rule = replace(
-        ballot_rule(Ratio(1, 3), draw(st.sampled_from(SHARES[:2]))),
+        build_ballot_rule(Ratio(1, 3), draw(st.sampled_from(SHARES[:2]))),
         quota=draw(st.integers(1, len(slate) - 1)),
         tie=draw(st.sampled_from(TieRule)),
         second_ballots=draw(st.integers(1, 2)),

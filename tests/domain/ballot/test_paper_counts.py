@@ -17,18 +17,28 @@ from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
-from tests.domain.cases import NOW, done, nomination, paper, rulebook, sitting, someone
+from tests.domain.cases import (
+    NOW,
+    apply_request,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_rulebook,
+    sitting,
+)
 
-SECRETARY, OFFICE = someone(Role.COUNCIL_SECRETARY), someone(Role.STANDING_OFFICER)
+SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDING_OFFICER)
 CONVENED = sitting(SittingStage.CONVENED)
 ITEM = CONVENED.agenda[0].nomination_id
 CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
 PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
-ENTRY = EnterPaperCount(SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM, 13, 1, 1),), PRESENT, 1, paper("x"))
-ENTERED = done(CONVENED, ENTRY).state
-CONFIRMED = done(ENTERED, ConfirmPaperCount(OFFICE, ENTERED.paper_counts[0].ballot_id)).state
+ENTRY = EnterPaperCount(
+    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM, 13, 1, 1),), PRESENT, 1, build_document("x")
+)
+ENTERED = apply_request(CONVENED, ENTRY).state
+CONFIRMED = apply_request(ENTERED, ConfirmPaperCount(OFFICE, ENTERED.paper_counts[0].ballot_id)).state
 (COUNT,) = CONFIRMED.paper_counts
-BALLOT = paper_vote.build_paper_ballot(CONFIRMED, COUNT, rulebook())
+BALLOT = paper_vote.build_paper_ballot(CONFIRMED, COUNT, build_rulebook())
 
 
 def with_rule(**terms):
@@ -62,7 +72,7 @@ def test_the_tally_is_that_of_the_same_votes_in_a_box():
 )
 def test_minutes_that_no_valid_vote_could_give_are_refused(slip, error):
     with pytest.raises(error):
-        done(CONVENED, replace(ENTRY, **slip))
+        apply_request(CONVENED, replace(ENTRY, **slip))
 
 
 def test_the_form_of_the_paper_and_recusals_limit_the_figures():
@@ -77,26 +87,26 @@ def test_the_form_of_the_paper_and_recusals_limit_the_figures():
 
 def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
     used_up = {CONVENED.agenda[0].award_id: 0}
-    confirmed = done(ENTERED, ConfirmPaperCount(OFFICE, COUNT.ballot_id, places_left=used_up)).state
-    tally = tally_paper_count(paper_vote.build_paper_ballot(confirmed, COUNT, rulebook()), COUNT)
+    confirmed = apply_request(ENTERED, ConfirmPaperCount(OFFICE, COUNT.ballot_id, places_left=used_up)).state
+    tally = tally_paper_count(paper_vote.build_paper_ballot(confirmed, COUNT, build_rulebook()), COUNT)
     assert tally.line(ITEM).result == "over_quota"
 
 
 def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
-    corrected = done(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM, 15),), minutes=None)).state
+    corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM, 15),), minutes=None)).state
     assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]
     with pytest.raises(errors.CaseChanged):
-        done(corrected, ConfirmPaperCount(OFFICE, COUNT.ballot_id))
+        apply_request(corrected, ConfirmPaperCount(OFFICE, COUNT.ballot_id))
 
 
 def test_a_count_from_paper_does_not_replace_a_vote_that_is_open_here():
     with pytest.raises(errors.WrongStage):
-        done(sitting(SittingStage.VOTING), ENTRY)
+        apply_request(sitting(SittingStage.VOTING), ENTRY)
 
 
 def test_a_result_of_a_vote_held_here_cannot_be_annulled():
     with pytest.raises(errors.NotVotedOnPaper):
-        done(nomination(NominationStage.NOT_RECOMMENDED), AnnulPaperVote(OFFICE, "Wrong"))
+        apply_request(build_nomination(NominationStage.NOT_RECOMMENDED), AnnulPaperVote(OFFICE, "Wrong"))
 
 
 def test_a_count_that_its_author_confirmed_violates_an_invariant():

@@ -25,7 +25,7 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.errors import OwnLine, PaperIncomplete
 from suyton.domain.rules.terms import Ratio, Recusal
-from tests.domain.cases import MERIT, ballot, ballot_rule, candidate
+from tests.domain.cases import MERIT, ballot, build_ballot_rule, candidate
 
 UNITS = tuple(f"u{n}" for n in range(5))
 SLATE = tuple(candidate(unit, MERIT) for unit in UNITS[:2])
@@ -34,7 +34,7 @@ ROLL = tuple(Voter(unit, f"Unit {unit}") for unit in UNITS)
 
 
 def box(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) -> Ballot:
-    rule = replace(ballot_rule(threshold, Ratio(1, 2)), recusal=recusal)
+    rule = replace(build_ballot_rule(threshold, Ratio(1, 2)), recusal=recusal)
     return ballot(SLATE, electorate=len(UNITS), rules={MERIT: rule}, roll=ROLL)
 
 

@@ -8,10 +8,10 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.list_acts import record_agency_silence
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from tests.domain.cases import AGENCY, act, done, nomination, rulebook, someone
+from tests.domain.cases import AGENCY, apply_request, build_act, build_actor, build_nomination, build_rulebook
 
-OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
-AGENT = someone(Role.AGENCY_OFFICER)
+OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+AGENT = build_actor(Role.AGENCY_OFFICER)
 CONSULT = of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
 RETURN = of_nomination.ReturnForSupplement(OFFICE, "a copy is missing")
 HOLD = of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
@@ -19,9 +19,9 @@ CLEAR = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing 
 
 
 def played(*requests: of_nomination.OnNomination) -> Nomination:
-    case = nomination(NominationStage.IN_APPRAISAL)
+    case = build_nomination(NominationStage.IN_APPRAISAL)
     for request in requests:
-        case = done(case, request).state
+        case = apply_request(case, request).state
     return case
 
 
@@ -44,7 +44,9 @@ def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(since
 
 
 def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return():
-    over = record_agency_silence(played(CONSULT, RETURN), "c1", rulebook(), act(SYSTEM_ACTOR, "Công an tỉnh"))
+    over = record_agency_silence(
+        played(CONSULT, RETURN), "c1", build_rulebook(), build_act(SYSTEM_ACTOR, "Công an tỉnh")
+    )
     assert result(over.state) == ("returned", "a copy is missing")
 
 

@@ -8,9 +8,9 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import Leak, assess_ballot_secrecy
-from tests.domain.cases import ballot_rule
+from tests.domain.cases import build_ballot_rule
 
-SECRET = ballot_rule()
+SECRET = build_ballot_rule()
 OPEN = replace(SECRET, secret=False)
 
 Votes = tuple[Choice, ...]

@@ -24,19 +24,19 @@ from tests.domain.cases import (
     FLAG,
     MERIT,
     NOW,
-    act,
+    apply_request,
     award_rule,
     ballot,
-    bloc_round,
+    build_act,
+    build_actor,
+    build_round,
+    build_rulebook,
     candidate,
-    done,
-    rulebook,
-    someone,
     tally_of,
 )
 from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, D, first, results, rule_of, second_count
 
-LEADER = someone(Role.BLOC_LEADER)
+LEADER = build_actor(Role.BLOC_LEADER)
 
 
 def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
@@ -126,17 +126,17 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
 
 # --- in a bloc ---------------------------------------------------------------------------------
 
-BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
+BOOK = build_rulebook(award_rule(MERIT, bloc=rule_of(1)))
 
 
 def tied_round() -> BlocRound:
-    opened = replace(bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
+    opened = replace(build_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
     tally = first(BOOK.award(MERIT).bloc_ballot)
-    return year.record_ballot_tally(opened, tally, act(SYSTEM_ACTOR)).state
+    return year.record_ballot_tally(opened, tally, build_act(SYSTEM_ACTOR)).state
 
 
 def hold(round_: BlocRound) -> BlocRound:
-    return done(round_, HoldSecondBallot(LEADER, NOW + DAY), BOOK).state
+    return apply_request(round_, HoldSecondBallot(LEADER, NOW + DAY), BOOK).state
 
 
 def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
@@ -152,29 +152,29 @@ def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
 def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
     for role in (Role.BLOC_DEPUTY, Role.UNIT_OFFICER):
         with pytest.raises(errors.NotAuthorised):
-            done(tied_round(), HoldSecondBallot(someone(role), NOW + DAY), BOOK)
+            apply_request(tied_round(), HoldSecondBallot(build_actor(role), NOW + DAY), BOOK)
     with pytest.raises(errors.DeadlineInPast):
-        done(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
+        apply_request(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
 
 
 def test_the_leader_chooses_only_once_the_second_ballot_was_held():
     with pytest.raises(errors.SecondBallotDue) as due:
-        done(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
+        apply_request(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold(tied_round())
     counted = second_count(held.second, held.ballot_id, (6, 6))
-    still = year.record_ballot_tally(held, counted, act(SYSTEM_ACTOR)).state
+    still = year.record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
     with pytest.raises(errors.TieBreakWrong):
-        done(still, BreakTie(LEADER, (B, C), "better"), BOOK)
-    broken = done(still, BreakTie(LEADER, (B,), "better"), BOOK).state
+        apply_request(still, BreakTie(LEADER, (B, C), "better"), BOOK)
+    broken = apply_request(still, BreakTie(LEADER, (B,), "better"), BOOK).state
     assert broken.tally
     assert results(broken.tally) == ["carried", "carried", "tie_lost", "below_threshold"]
 
 
 def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ballot():
-    broken = done(tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), BOOK).state
+    broken = apply_request(tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), BOOK).state
     assert broken.tally
     assert results(broken.tally)[1:3] == ["carried", "tie_lost"]
 
@@ -182,7 +182,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
 def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
     tally = second_count(round_.second, round_.ballot_id, votes, cast)
-    return year.record_ballot_tally(round_, tally, act(SYSTEM_ACTOR, "too few"))
+    return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few"))
 
 
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
@@ -205,7 +205,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
-    void = year.void_undecryptable_ballot(hold(tied_round()), act(SYSTEM_ACTOR, incidents.UNCOUNTED))
+    void = year.void_undecryptable_ballot(hold(tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED))
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
     (signal, _) = outcomes.list_acts_on_count(void.state, first(rule_of(1)))
     assert signal[1].outcome == "ballot_uncounted"
@@ -217,9 +217,9 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
 def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another():
     report = ReportRound(LEADER, remark="half of the units are away")
     with pytest.raises(errors.WrongStage):
-        done(tied_round(), report, BOOK)
+        apply_request(tied_round(), report, BOOK)
     void = voted(hold(tied_round()), 4, (4, 0)).state
-    reported = done(void, report, BOOK).state
+    reported = apply_request(void, report, BOOK).state
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally
     assert results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]

@@ -22,16 +22,16 @@ from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     MERIT,
-    act,
+    apply_request,
     award_rule,
     ballot,
-    ballot_rule,
-    bloc_round,
+    build_act,
+    build_actor,
+    build_ballot_rule,
+    build_round,
+    build_rulebook,
     candidate,
-    done,
-    rulebook,
     sitting,
-    someone,
     tally_of,
 )
 from tests.domain.tied_cases import ELECTORATE, results
@@ -40,7 +40,7 @@ from tests.domain.tied_cases import ELECTORATE, results
 def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
     """What this many votes for each of a, b, c ... come to."""
     slate = tuple(candidate(f"u{place}", MERIT) for place in range(len(votes)))
-    rules = {MERIT: ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
+    rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
     return tally_of(box, ELECTORATE, votes)
 
@@ -125,17 +125,17 @@ def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
 # --- in a bloc and at the council ------------------------------------------------------------------
 
 TIED = counted((8, 8), 1, TieRule.CASTING)
-ONE = ballot_rule(threshold=Ratio(1, 2), quota=1, tie=TieRule.CASTING)
-RULES = rulebook(award_rule(MERIT, bloc=ONE, council=ONE))
-LEADER = someone(Role.BLOC_LEADER)
+ONE = build_ballot_rule(threshold=Ratio(1, 2), quota=1, tie=TieRule.CASTING)
+RULES = build_rulebook(award_rule(MERIT, bloc=ONE, council=ONE))
+LEADER = build_actor(Role.BLOC_LEADER)
 
 
 def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards():
-    open_tie = year.record_ballot_tally(bloc_round(RoundStage.BALLOTING), TIED, act(SYSTEM_ACTOR)).state
+    open_tie = year.record_ballot_tally(build_round(RoundStage.BALLOTING), TIED, build_act(SYSTEM_ACTOR)).state
     assert open_tie.stage is RoundStage.TIED
     (task,) = year.list_open_tasks(open_tie)
     assert (task.act, task.role) == ("break_tie", Role.BLOC_LEADER)
-    step = done(open_tie, round_requests.BreakTie(LEADER, (id_of(1),), "Nổi trội hơn"), RULES)
+    step = apply_request(open_tie, round_requests.BreakTie(LEADER, (id_of(1),), "Nổi trội hơn"), RULES)
     assert step.state.stage is RoundStage.COUNTED
     assert step.state.tally is not None
     assert results(step.state.tally) == ["tie_lost", "carried"]
@@ -149,7 +149,7 @@ def chaired(present: Sequence[int]) -> Sitting:
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
     voting = replace(sitting(SittingStage.VOTING), seats=seats, present=there)
-    return council.record_sitting_tally(voting, TIED, act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(voting, TIED, build_act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
@@ -159,20 +159,20 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
     awaited = [task.account_id for task in council.list_open_tasks(open_tie)]
     assert awaited == [f"uy-vien-{place:02}" for place in chairing]
     for place in (1, 2, 3):
-        member = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{place:02}")
+        member = build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{place:02}")
         word = sitting_requests.BreakTie(member, (id_of(0),), "Nổi trội hơn")
         if place in chairing:
-            after = done(open_tie, word, RULES).state
+            after = apply_request(open_tie, word, RULES).state
             assert after.stage is SittingStage.CONCLUDED
             assert after.tally is not None
             assert results(after.tally) == ["carried", "tie_lost"]
         else:
             with pytest.raises(NotInTheChair):
-                done(open_tie, word, RULES)
+                apply_request(open_tie, word, RULES)
 
 
 def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
     tally = Tally("b", 3, 3, 2, True, (line,))
-    after = council.record_sitting_tally(sitting(SittingStage.VOTING), tally, act(SYSTEM_ACTOR)).state
+    after = council.record_sitting_tally(sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

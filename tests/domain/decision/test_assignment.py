@@ -11,14 +11,14 @@ from suyton.domain.decision.decision import get_signer_on_date
 from suyton.domain.decision.issue import with_paper_signer_and_capacity
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
 from suyton.wording import Wording
-from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, act, assignment, decision, someone
+from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, assignment, build_act, build_actor, decision
 
-CHAIRMAN = someone(Role.CHAIRMAN)
+CHAIRMAN = build_actor(Role.CHAIRMAN)
 
 
 def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
-    successor = someone(Role.CHAIRMAN, account_id="the-new-chairman")
-    step = grant_signing_authority(assignment(), act(successor))
+    successor = build_actor(Role.CHAIRMAN, account_id="the-new-chairman")
+    step = grant_signing_authority(assignment(), build_act(successor))
     assert step.state.chairman_id == "the-new-chairman"
     assert step.entry.facts["signer"] == step.state.signer_id
     assert (step.entry.stage_from, step.entry.stage_to) == ("new", "given")
@@ -27,18 +27,18 @@ def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
 @pytest.mark.parametrize(
     "actor",
     [
-        someone(Role.VICE_CHAIRMAN),
-        someone(Role.ADMINISTRATOR),
-        someone(Role.CHAIRMAN, "thai-nguyen"),
-        someone(Role.CHAIRMAN, until=NOW),
+        build_actor(Role.VICE_CHAIRMAN),
+        build_actor(Role.ADMINISTRATOR),
+        build_actor(Role.CHAIRMAN, "thai-nguyen"),
+        build_actor(Role.CHAIRMAN, until=NOW),
     ],
     ids=["vice-chairman", "administrator", "another province", "out of office"],
 )
 def test_nobody_else_lends_or_ends_it(actor):
     with pytest.raises(NotAuthorised):
-        grant_signing_authority(assignment(), act(actor))
+        grant_signing_authority(assignment(), build_act(actor))
     with pytest.raises(NotAuthorised):
-        revoke_assignment(assignment(), act(actor, "away"))
+        revoke_assignment(assignment(), build_act(actor, "away"))
 
 
 @pytest.mark.parametrize(
@@ -48,20 +48,20 @@ def test_nobody_else_lends_or_ends_it(actor):
 )
 def test_an_assignment_ends_after_it_begins_and_after_now(since, until):
     with pytest.raises(DeadlineInPast):
-        grant_signing_authority(assignment(since=since, until=until), act(CHAIRMAN))
+        grant_signing_authority(assignment(since=since, until=until), build_act(CHAIRMAN))
 
 
 def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again():
-    ended = revoke_assignment(assignment(), act(CHAIRMAN, "away")).state
+    ended = revoke_assignment(assignment(), build_act(CHAIRMAN, "away")).state
     assert not ended.is_live(NOW)
     assert ended.is_live(NOW - DAY)
     with pytest.raises(WrongStage):
-        revoke_assignment(ended, act(CHAIRMAN, "away"))
+        revoke_assignment(ended, build_act(CHAIRMAN, "away"))
 
 
 def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives():
     coming = assignment(since=NOW + DAY, until=None)
-    ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
+    ended = revoke_assignment(coming, build_act(CHAIRMAN, "away")).state
     assert not any(ended.is_live(NOW + n * DAY) for n in range(5))
 
 
@@ -82,7 +82,7 @@ def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():
 
 
 def test_who_left_office_during_the_day_may_have_signed_on_it():
-    left = someone(Role.CHAIRMAN, until=NOW)
+    left = build_actor(Role.CHAIRMAN, until=NOW)
     assert get_signer_on_date(left, PROVINCE, TODAY).role is Role.CHAIRMAN
     with pytest.raises(NoLiveAssignment):
         get_signer_on_date(left, PROVINCE, TODAY + DAY)
@@ -90,9 +90,9 @@ def test_who_left_office_during_the_day_may_have_signed_on_it():
 
 def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_day():
     coming = assignment(since=NOW + HOUR, until=None)
-    vice = get_signer_on_date(someone(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
+    vice = get_signer_on_date(build_actor(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
     assert with_paper_signer_and_capacity(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
-    ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
+    ended = revoke_assignment(coming, build_act(CHAIRMAN, "away")).state
     with pytest.raises(NoLiveAssignment) as refusal:
         with_paper_signer_and_capacity(decision(), vice, ended, TODAY)
     assert refusal_message(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")

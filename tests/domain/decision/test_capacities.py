@@ -27,7 +27,7 @@ from suyton.domain.units.organisation import (
     derive_merged_unit_roles,
 )
 from tests.domain import cases
-from tests.domain.cases import BLOC, BODY, NOW, act, someone
+from tests.domain.cases import BLOC, BODY, NOW, build_act, build_actor
 
 WHERE = build_role_scopes(BODY)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
@@ -75,7 +75,7 @@ def test_what_follows_ends_with_the_appointment_it_follows_from():
 
 def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
-    last, this = cases.bloc_round(RoundStage.SCORING), cases.bloc_round(RoundStage.NEW)
+    last, this = cases.build_round(RoundStage.SCORING), cases.build_round(RoundStage.NEW)
     this = replace(this, year=2024)
     AdoptScores(leader_of("a"), ()).require_permission(last, after_new_year)
     with pytest.raises(errors.NotAuthorised):
@@ -86,7 +86,7 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
 
 
 def test_a_dossier_is_returned_by_the_leaders_of_its_own_year():
-    case = cases.nomination(NominationStage.IN_BLOC)
+    case = cases.build_nomination(NominationStage.IN_BLOC)
     for unit_id in ("a", "b"):
         ReturnForSupplement(leader_of(unit_id), "why").require_permission(case, NOW)
     with pytest.raises(errors.NotAuthorised):
@@ -94,14 +94,14 @@ def test_a_dossier_is_returned_by_the_leaders_of_its_own_year():
 
 
 def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year():
-    whole = someone(Role.BLOC_LEADER, BLOC)
+    whole = build_actor(Role.BLOC_LEADER, BLOC)
     for year in (2023, 2024):
-        round_ = replace(cases.bloc_round(RoundStage.NEW), year=year)
+        round_ = replace(cases.build_round(RoundStage.NEW), year=year)
         permit = OpenRound(whole).require_permission(round_, NOW)
         assert permit.capacity == Capacity(Role.BLOC_LEADER, f"{BLOC}/{year}")
 
 
-STANDING = act(someone(Role.STANDING_OFFICER))
+STANDING = build_act(build_actor(Role.STANDING_OFFICER))
 
 
 def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:

@@ -14,23 +14,23 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import DecisionKind, list_open_tasks, strike_nomination
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
+from tests.domain.cases import DAY, NOW, PROVINCE, apply_request, assignment, build_act, build_actor, decision
 from tests.domain.papers import NUMBERED_FILE, PREPARED_FILE, SEALED_FILE, SIGNED_FILE, numbered, prepared, signed
 
-CHAIRMAN, VICE = someone(Role.CHAIRMAN), someone(Role.VICE_CHAIRMAN)
-OFFICE, CLERK = someone(Role.STANDING_OFFICER), someone(Role.RECORDS_CLERK)
+CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
+OFFICE, CLERK = build_actor(Role.STANDING_OFFICER), build_actor(Role.RECORDS_CLERK)
 BEFORE_VICE = decision(DecisionStage.IN_SIGNING)
 BEFORE_CHAIRMAN = decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
 PREPARED = prepared(BEFORE_VICE, VICE, assignment()).state
 SIGNED = signed(PREPARED, VICE, assignment()).state
-UNFILLED = replace(done(SIGNED, of_decision.Number(CLERK)).state, number="05/QĐ-UBND")
+UNFILLED = replace(apply_request(SIGNED, of_decision.Number(CLERK)).state, number="05/QĐ-UBND")
 NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
 
 
 def test_a_draft_names_someone():
-    assert done(decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
+    assert apply_request(decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
     with pytest.raises(errors.NoCandidates):
-        done(replace(decision(), recipients=()), of_decision.Draft(OFFICE))
+        apply_request(replace(decision(), recipients=()), of_decision.Draft(OFFICE))
 
 
 def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
@@ -76,9 +76,9 @@ def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman():
 @pytest.mark.parametrize(
     "actor",
     [
-        someone(Role.VICE_CHAIRMAN, account_id=VICE.account_id, until=NOW),
-        someone(Role.VICE_CHAIRMAN, account_id=VICE.account_id, since=NOW + DAY),
-        someone(Role.VICE_CHAIRMAN, "thai-nguyen", account_id=VICE.account_id),
+        build_actor(Role.VICE_CHAIRMAN, account_id=VICE.account_id, until=NOW),
+        build_actor(Role.VICE_CHAIRMAN, account_id=VICE.account_id, since=NOW + DAY),
+        build_actor(Role.VICE_CHAIRMAN, "thai-nguyen", account_id=VICE.account_id),
     ],
     ids=["out of office", "not yet in office", "of another province"],
 )
@@ -90,27 +90,27 @@ def test_an_assignment_does_not_replace_the_office(actor):
 
 
 def test_only_the_designated_signer_signs_a_draft():
-    other = someone(Role.VICE_CHAIRMAN, account_id="another")
+    other = build_actor(Role.VICE_CHAIRMAN, account_id="another")
     for actor, lent in ((other, assignment(signer_id="another")), (CHAIRMAN, None)):
         with pytest.raises(errors.NotTheSigner):
             prepared(BEFORE_VICE, actor, lent)
         with pytest.raises(errors.NotTheSigner):
             signed(PREPARED, actor, lent)
     with pytest.raises(errors.NotTheSigner):
-        done(BEFORE_VICE, of_decision.SendBack(other, "not mine"))
+        apply_request(BEFORE_VICE, of_decision.SendBack(other, "not mine"))
 
 
 def test_the_chairman_may_send_back_any_draft_so_that_none_is_stuck():
-    back = done(BEFORE_VICE, of_decision.SendBack(CHAIRMAN, "the vice-chairman has left")).state
+    back = apply_request(BEFORE_VICE, of_decision.SendBack(CHAIRMAN, "the vice-chairman has left")).state
     assert (back.stage, back.reason) == (DecisionStage.SENT_BACK, "the vice-chairman has left")
     assert back.is_closed
 
 
 def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
-    one_left = strike_nomination(BEFORE_VICE, "n1", act(SYSTEM_ACTOR, "withdrawn by the unit")).state
+    one_left = strike_nomination(BEFORE_VICE, "n1", build_act(SYSTEM_ACTOR, "withdrawn by the unit")).state
     assert [recipient.nomination_id for recipient in one_left.standing] == ["n2"]
     assert one_left.stage is DecisionStage.IN_SIGNING
-    nobody = strike_nomination(one_left, "n2", act(SYSTEM_ACTOR, "withdrawn too")).state
+    nobody = strike_nomination(one_left, "n2", build_act(SYSTEM_ACTOR, "withdrawn too")).state
     assert (nobody.stage, nobody.reason) == (DecisionStage.LAPSED, "withdrawn too")
     with pytest.raises(errors.WrongStage):
         signed(nobody, VICE, assignment())
@@ -120,7 +120,7 @@ def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
 def test_nobody_is_struck_from_a_signed_decision(stage):
     after = replace(PREPARED, stage=DecisionStage(stage))
     with pytest.raises(errors.AlreadySigned):
-        strike_nomination(after, "n1", act(SYSTEM_ACTOR, "too late"))
+        strike_nomination(after, "n1", build_act(SYSTEM_ACTOR, "too late"))
 
 
 # --- its paper -----------------------------------------------------------------------------------
@@ -149,21 +149,21 @@ def test_a_paper_rendered_for_one_capacity_is_not_signed_in_another():
 
 def test_a_changed_draft_drops_the_paper_that_was_rendered_from_it():
     assert PREPARED.paper == PREPARED_FILE
-    left = strike_nomination(PREPARED, "n1", act(SYSTEM_ACTOR, "withdrawn by the unit")).state
-    by_signer = done(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    left = strike_nomination(PREPARED, "n1", build_act(SYSTEM_ACTOR, "withdrawn by the unit")).state
+    by_signer = apply_request(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
     to_him = of_decision.Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
-    assert (left.paper, by_signer.paper, done(PREPARED, to_him).state.paper) == (None, None, None)
+    assert (left.paper, by_signer.paper, apply_request(PREPARED, to_him).state.paper) == (None, None, None)
 
 
 def test_a_paper_rendered_while_the_draft_was_changed_is_not_taken_for_it():
-    changed = done(BEFORE_VICE, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    changed = apply_request(BEFORE_VICE, of_decision.StrikeRecipient(VICE, "n1", "why")).state
     late = of_decision.DrawnPaper(BEFORE_VICE, BEFORE_VICE.recipients, PREPARED_FILE)
     with pytest.raises(errors.DocumentNotPrepared):
-        done(changed, of_decision.Prepare(VICE, late))
+        apply_request(changed, of_decision.Prepare(VICE, late))
 
 
 def test_a_paper_goes_from_the_draft_to_the_office_that_issues_it():
-    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE, publish=True))
+    step = apply_request(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE, publish=True))
     issued = step.state
     assert (issued.stage, issued.is_closed) == (DecisionStage.ISSUED, True)
     files = (issued.paper, issued.signed_paper, issued.numbered_paper, issued.issued_paper)
@@ -176,37 +176,37 @@ def test_a_paper_goes_from_the_draft_to_the_office_that_issues_it():
 
 def test_a_letter_to_those_who_decide_is_never_published():
     letter = replace(NUMBERED, kind=DecisionKind.FORWARD)
-    after = done(letter, of_decision.Issue(CLERK, SEALED_FILE, publish=True)).state
+    after = apply_request(letter, of_decision.Issue(CLERK, SEALED_FILE, publish=True)).state
     assert after.published_at is None
     assert not replace(letter, published_at=NOW).is_public, "nor one of before"
 
 
 def test_what_is_not_to_be_published_is_not():
-    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE))
+    step = apply_request(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE))
     assert step.state.published_at is None
     assert "published" not in step.entry.facts
 
 
 def test_nothing_is_issued_without_its_number_on_it_nor_without_its_seal():
     with pytest.raises(errors.DocumentNotPrepared):
-        done(UNFILLED, of_decision.Issue(CLERK, SEALED_FILE))
+        apply_request(UNFILLED, of_decision.Issue(CLERK, SEALED_FILE))
     with pytest.raises(errors.DocumentNotPrepared):
-        done(NUMBERED, of_decision.Issue(CLERK))
+        apply_request(NUMBERED, of_decision.Issue(CLERK))
 
 
 def test_a_signed_decision_can_be_sent_back_until_it_is_numbered():
-    back = done(SIGNED, of_decision.SendBack(VICE, "a slip in a name")).state
+    back = apply_request(SIGNED, of_decision.SendBack(VICE, "a slip in a name")).state
     assert (back.stage, back.number) == (DecisionStage.SENT_BACK, "")
     with pytest.raises(errors.WrongStage):
-        done(NUMBERED, of_decision.SendBack(VICE, "too late"))
+        apply_request(NUMBERED, of_decision.SendBack(VICE, "too late"))
 
 
 @given(st.sampled_from([role for role in Role if role not in {Role.RECORDS_CLERK, Role.PROCESS}]))
 def test_nobody_but_the_clerk_numbers_and_issues(role):
     with pytest.raises(errors.NotAuthorised):
-        done(SIGNED, of_decision.Number(someone(role)))
+        apply_request(SIGNED, of_decision.Number(build_actor(role)))
     with pytest.raises(errors.NotAuthorised):
-        done(NUMBERED, of_decision.Issue(someone(role), SEALED_FILE))
+        apply_request(NUMBERED, of_decision.Issue(build_actor(role), SEALED_FILE))
 
 
 # --- who is awaited ------------------------------------------------------------------------------
@@ -222,7 +222,7 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
     rules, last_friday = RulePacks.load().select_rulebook_for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(assignment(), valid_to=None)
-    after = done(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), rules, last_friday).state
+    after = apply_request(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), rules, last_friday).state
     (task,) = list_open_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
 
@@ -236,9 +236,9 @@ def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case):
 
 def test_a_mistyped_number_is_put_right_until_the_seal():
     typed = replace(UNFILLED, number="3100/QĐ-UBND", numbered_paper=NUMBERED_FILE)
-    step = done(typed, of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
+    step = apply_request(typed, of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
     assert (step.state.stage, step.state.number) == (typed.stage, "3128/QĐ-UBND")
     assert step.state.numbered_paper is None, "the paper says the new number only when filled anew"
     assert step.entry.facts["number_before"] == "3100/QĐ-UBND"
     with pytest.raises(errors.WrongStage):
-        done(replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
+        apply_request(replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))

@@ -21,25 +21,25 @@ from tests.domain.cases import (
     FLAG,
     NOW,
     PROVINCE,
+    apply_request,
     assignment,
     award_rule,
+    build_actor,
+    build_nomination,
+    build_rulebook,
     decision,
-    done,
-    nomination,
-    rulebook,
-    someone,
 )
 from tests.domain.papers import prepared
 
-CHAIRMAN, VICE = someone(Role.CHAIRMAN), someone(Role.VICE_CHAIRMAN)
-OFFICE = someone(Role.STANDING_OFFICER)
+CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
+OFFICE = build_actor(Role.STANDING_OFFICER)
 LAID = decision(DecisionStage.IN_SIGNING)
-HIMSELF = rulebook(replace(award_rule(), signed_for_by=()))
+HIMSELF = build_rulebook(replace(award_rule(), signed_for_by=()))
 ISSUED = replace(decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
 
 
 def awarded(name: str = "n1", stage: NominationStage = NominationStage.AWARDED) -> Nomination:
-    return replace(nomination(stage), id=name)
+    return replace(build_nomination(stage), id=name)
 
 
 def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None) -> Decision:
@@ -57,7 +57,7 @@ def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None)
 
 @pytest.mark.parametrize("by", [VICE, CHAIRMAN], ids=["the signer", "the Chairman"])
 def test_a_name_is_left_out_before_signing_with_its_reason(by):
-    after = done(LAID, StrikeRecipient(by, "n1", "to be looked at")).state
+    after = apply_request(LAID, StrikeRecipient(by, "n1", "to be looked at")).state
     assert [one.nomination_id for one in after.standing] == ["n2"]
     left_out = after.recipients[0]
     assert (left_out.struck, left_out.struck_by_signer) == ("to be looked at", True)
@@ -65,37 +65,37 @@ def test_a_name_is_left_out_before_signing_with_its_reason(by):
 
 
 def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
-    one_left = done(LAID, StrikeRecipient(VICE, "n1", "why")).state
+    one_left = apply_request(LAID, StrikeRecipient(VICE, "n1", "why")).state
     with pytest.raises(errors.LastRecipient):
-        done(one_left, StrikeRecipient(VICE, "n2", "why"))
+        apply_request(one_left, StrikeRecipient(VICE, "n2", "why"))
     with pytest.raises(errors.NotARecipient):
-        done(one_left, StrikeRecipient(VICE, "n1", "twice"))
+        apply_request(one_left, StrikeRecipient(VICE, "n1", "twice"))
 
 
 def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
-    all_of_them = done(LAID, WordMerit(OFFICE, " Đã vượt  mọi\nchỉ tiêu ")).state
+    all_of_them = apply_request(LAID, WordMerit(OFFICE, " Đã vượt  mọi\nchỉ tiêu ")).state
     assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
-    one = done(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
+    one = apply_request(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
     assert hash_decision_content(one) != hash_decision_content(all_of_them), "whoever read it reads it again"
     with pytest.raises(errors.MeritTooLong):
-        done(LAID, WordMerit(OFFICE, "Đ" * 251))
+        apply_request(LAID, WordMerit(OFFICE, "Đ" * 251))
     with pytest.raises(errors.NotARecipient):
-        done(LAID, WordMerit(OFFICE, "Đã cứu người", ("n9",)))
+        apply_request(LAID, WordMerit(OFFICE, "Đã cứu người", ("n9",)))
     with pytest.raises(errors.NotAGrant):
-        done(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(OFFICE, "Đã cứu người"))
+        apply_request(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(OFFICE, "Đã cứu người"))
 
 
 def test_only_the_one_before_whom_it_lies_leaves_names_out():
-    other = someone(Role.VICE_CHAIRMAN, account_id="another")
+    other = build_actor(Role.VICE_CHAIRMAN, account_id="another")
     with pytest.raises(errors.NotTheSigner):
-        done(LAID, StrikeRecipient(other, "n1", "why"))
+        apply_request(LAID, StrikeRecipient(other, "n1", "why"))
 
 
 @pytest.mark.parametrize("by", [OFFICE, CHAIRMAN], ids=["the standing body", "the Chairman"])
 def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     to_him = Reassign(by, CHAIRMAN.account_id, "he is away", CHAIRMAN.name, Role.CHAIRMAN)
-    step = done(LAID, to_him)
+    step = apply_request(LAID, to_him)
     (task,) = drafting.list_open_tasks(step.state)
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
     assert step.state.due_at == LAID.due_at
@@ -106,16 +106,16 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
 
 def test_a_draft_is_not_submitted_to_the_same_signer_again():
     with pytest.raises(errors.SameSigner):
-        done(LAID, Reassign(OFFICE, LAID.signer_id, "why", LAID.signer_name))
+        apply_request(LAID, Reassign(OFFICE, LAID.signer_id, "why", LAID.signer_name))
 
 
 def test_what_the_chairman_signs_himself_goes_before_no_one_else():
     with pytest.raises(errors.ChairmanAlone):
-        done(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
+        apply_request(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
     with pytest.raises(errors.ChairmanAlone):
         drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
     drafting.check_role_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
-    drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, rulebook())
+    drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, build_rulebook())
 
 
 def test_a_draft_is_submitted_only_to_the_chairman_or_a_vice_chairman():
@@ -180,24 +180,24 @@ IN_RECOVERY = replace(awarded(stage=NominationStage.IN_RECOVERY), recovery=RECOV
 
 def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():
     case = replace(IN_RECOVERY, due_at=NOW)
-    part = done(case, RecordRecovery(OFFICE, False, 10_000_000, "first part")).state
+    part = apply_request(case, RecordRecovery(OFFICE, False, 10_000_000, "first part")).state
     assert (part.stage, part.due_at) == (NominationStage.IN_RECOVERY, NOW)
     assert [task.act for task in list_open_tasks(part)] == ["record_recovery"]
     with pytest.raises(errors.RecoveryTooMuch):
-        done(part, RecordRecovery(OFFICE, True, 4_400_001, "more than is left"))
-    money = done(part, RecordRecovery(OFFICE, False, 4_400_000, "the rest of the money")).state
+        apply_request(part, RecordRecovery(OFFICE, True, 4_400_001, "more than is left"))
+    money = apply_request(part, RecordRecovery(OFFICE, False, 4_400_000, "the rest of the money")).state
     assert money.stage is NominationStage.IN_RECOVERY
-    whole = done(money, RecordRecovery(OFFICE, True, 0, "the certificate")).state
-    lost = done(part, RecordRecovery(OFFICE, False, 0, "burnt", is_final=True)).state
+    whole = apply_request(money, RecordRecovery(OFFICE, True, 0, "the certificate")).state
+    lost = apply_request(part, RecordRecovery(OFFICE, False, 0, "burnt", is_final=True)).state
     assert whole.stage is lost.stage is NominationStage.CANCELLED
     assert whole.recovery is not None
     assert whole.recovery.money_returned_vnd == 14_400_000
 
 
 def test_no_more_is_taken_back_than_was_granted():
-    whole = done(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_000, "all of it")).state
+    whole = apply_request(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_000, "all of it")).state
     assert whole.stage is NominationStage.CANCELLED
     with pytest.raises(errors.RecoveryTooMuch):
-        done(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_001, "more"))
+        apply_request(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_001, "more"))
     old = replace(IN_RECOVERY, recovery=Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION))
-    done(old, RecordRecovery(OFFICE, True, 99_000_000, "a case of before"))
+    apply_request(old, RecordRecovery(OFFICE, True, 99_000_000, "a case of before"))

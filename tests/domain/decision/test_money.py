@@ -18,16 +18,16 @@ from suyton.domain.decision.issue import (
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import DocumentNotPrepared, PrizeUncertain, WageChanged
 from suyton.domain.rules.terms import AwardCategory, BaseWage, Prize, SubjectKind
-from tests.domain.cases import FLAG, SOURCE, award_rule, decision, rulebook
-from tests.fixtures.province import rule_packs
+from tests.domain.cases import FLAG, SOURCE, award_rule, build_rulebook, decision
+from tests.fixtures.province import load_rule_packs
 
 MERIT = "provincial_certificate_of_merit"
 PERSON, HOUSEHOLD = SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD
 UNIT, FIRM = SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE
-PACK = rule_packs().select_rulebook_for_year(2026)
+PACK = load_rule_packs().select_rulebook_for_year(2026)
 WAGES = (BaseWage(date(2023, 7, 1), 1_800_000, SOURCE), BaseWage(date(2024, 7, 1), 2_340_000, SOURCE))
 PAID = replace(award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
-BOOK = replace(rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
+BOOK = replace(build_rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
 DRAFT = decision(DecisionStage.IN_SIGNING)
 MIDNIGHT, AUGUST = datetime(2024, 6, 30, 17, 0, tzinfo=UTC), datetime(2024, 8, 1, tzinfo=UTC)
 

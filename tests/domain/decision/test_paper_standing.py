@@ -7,14 +7,14 @@ from datetime import date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import PaperStanding, build_public_decision_status
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.cases import decision, paper
+from tests.domain.cases import build_document, decision
 
 ISSUED = replace(
     decision(DecisionStage.ISSUED),
     number="05/QĐ-UBND",
     dated_on=date(2024, 1, 5),
     code="7K3M9QXT24ND",
-    issued_paper=paper("issued"),
+    issued_paper=build_document("issued"),
 )
 FIRST, SECOND = ISSUED.recipients
 

@@ -17,7 +17,7 @@ from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import Silence, SubjectKind
 from tests.domain import test_no_dead_end as walk
-from tests.domain.cases import NOW, UNIT, someone
+from tests.domain.cases import NOW, UNIT, build_actor
 from tests.domain.province_at_work import OFFICE, holder
 
 STEPS = 80
@@ -26,7 +26,7 @@ CASE = f"n-{UNIT}"
 IN_LISTS = [name for name, one in map_field_disclosures(Nomination).items() if one.past is Past.IN_LISTS]
 ROUTES = (walk.ROUTES[2], *walk.ROUTES[1:])
 """The province's own decision comes twice, because the most can follow it."""
-COMPLAINING = on_case.Complain(someone(Role.UNIT_OFFICER), "Sai")
+COMPLAINING = on_case.Complain(build_actor(Role.UNIT_OFFICER), "Sai")
 
 
 class AfterTheOutcome:
@@ -127,7 +127,7 @@ class AfterTheOutcome:
 
     def the_last_act_is_undone(self):
         if last := self.case.last_act:
-            self.tries("on", CASE, on_case.TakeBack(someone(last.role, last.scope_id)))
+            self.tries("on", CASE, on_case.TakeBack(build_actor(last.role, last.scope_id)))
 
     def a_change_goes_on(self, what, change):
         before = self.case

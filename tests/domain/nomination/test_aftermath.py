@@ -16,24 +16,24 @@ from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordR
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import Limit
-from tests.domain.cases import SOURCE, act, done, nomination, rulebook, someone
-from tests.fixtures.province import rule_packs
+from tests.domain.cases import SOURCE, apply_request, build_act, build_actor, build_nomination, build_rulebook
+from tests.fixtures.province import load_rule_packs
 
-UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
+UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
 RULES = replace(
-    rulebook(),
+    build_rulebook(),
     limits={"complaint_limit_working_days": Limit(10, SOURCE), "recovery_limit_working_days": Limit(15, SOURCE)},
 )
 
 
 def awarded() -> Nomination:
-    return replace(nomination(NominationStage.AWARDED), decision_number="12/QĐ-UBND")
+    return replace(build_nomination(NominationStage.AWARDED), decision_number="12/QĐ-UBND")
 
 
 def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
     list_act = ListAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
-    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR, "found out"), RULES)
+    return record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR, "found out"), RULES)
 
 
 def corrected(case: Nomination, name: str) -> Step[Nomination]:
@@ -46,33 +46,33 @@ def cancelled(case: Nomination, ground: CancellationGround) -> Step[Nomination]:
 
 @pytest.mark.parametrize("ground", list(RefusalGround))
 def test_each_ground_of_refusal_is_an_outcome_of_its_own(ground):
-    step = done(nomination(NominationStage.IN_APPRAISAL), Refuse(OFFICE, "because", ground))
+    step = apply_request(build_nomination(NominationStage.IN_APPRAISAL), Refuse(OFFICE, "because", ground))
     assert (step.state.stage, step.state.outcome) == ("refused", f"refused_{ground.value}")
     assert step.entry.facts == {"ground": ground.value}
 
 
 def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
-    case = replace(nomination(NominationStage.REFUSED), reason="not enough", outcome="refused")
-    made = done(case, Complain(UNIT, "we have enough"), RULES).state
+    case = replace(build_nomination(NominationStage.REFUSED), reason="not enough", outcome="refused")
+    made = apply_request(case, Complain(UNIT, "we have enough"), RULES).state
     assert (made.stage, made.reason, made.outcome) == ("refused", "not enough", "refused")
     assert made.complaint is not None
     assert made.complaint.due_at is not None
     assert made.complaint.outcome is Outcome.COMPLAINT_MADE
     with pytest.raises(NotCalledFor):
-        done(made, Complain(UNIT, "again"), RULES)
-    answered = done(made, AnswerComplaint(OFFICE, False, "it is not")).state
+        apply_request(made, Complain(UNIT, "again"), RULES)
+    answered = apply_request(made, AnswerComplaint(OFFICE, False, "it is not")).state
     assert answered.complaint is not None
     assert (answered.complaint.upheld, answered.complaint.answer) == (False, "it is not")
     assert (answered.stage, answered.reason) == ("refused", "not enough")
     assert answered.complaint.outcome is Outcome.COMPLAINT_REJECTED
     with pytest.raises(NotCalledFor):
-        done(answered, AnswerComplaint(OFFICE, False, "no"))
-    assert done(answered, Complain(UNIT, "still"), RULES).state.complaint != answered.complaint
+        apply_request(answered, AnswerComplaint(OFFICE, False, "no"))
+    assert apply_request(answered, Complain(UNIT, "still"), RULES).state.complaint != answered.complaint
 
 
 def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
     """The 19th of January 2026 lies before Tết, when 20 working days were 35 days."""
-    rules = rule_packs().select_rulebook_for_year(2026)
+    rules = load_rule_packs().select_rulebook_for_year(2026)
     begun = datetime(2026, 1, 19, 2, tzinfo=UTC)
     due = [complaint_answer_deadline(begun, rules), artefact_exchange_deadline(begun, rules)]
     assert [one and one.date() for one in due] == [date(2026, 2, 18), date(2026, 2, 3)]
@@ -93,7 +93,7 @@ def test_a_cancelled_award_is_recovered_and_then_over(ground):
     assert (after.stage, after.outcome) == ("in_recovery", f"cancelled_{ground.value}")
     assert after.due_at is not None
     assert after.due_because == SOURCE.source
-    over = done(after, RecordRecovery(OFFICE, True, 11_700_000, "minutes 3")).state
+    over = apply_request(after, RecordRecovery(OFFICE, True, 11_700_000, "minutes 3")).state
     assert (over.stage, over.is_closed) == ("award_cancelled", True)
     assert over.reason == after.reason
     assert over.recovery is not None
@@ -102,26 +102,26 @@ def test_a_cancelled_award_is_recovered_and_then_over(ground):
 
 
 def test_only_an_award_can_be_cancelled_or_corrected():
-    case = nomination(NominationStage.REFUSED)
+    case = build_nomination(NominationStage.REFUSED)
     with pytest.raises(WrongStage):
         cancelled(case, CancellationGround.LATER_FINDING)
     with pytest.raises(WrongStage):
         corrected(case, "X")
     with pytest.raises(WrongStage):
-        done(awarded(), RecordRecovery(OFFICE, True, 0, "why"))
+        apply_request(awarded(), RecordRecovery(OFFICE, True, 0, "why"))
 
 
 def test_a_unit_records_its_own_decision_with_its_number():
-    case = nomination(NominationStage.AWAITING_UNIT_DECISION)
+    case = build_nomination(NominationStage.AWAITING_UNIT_DECISION)
     with pytest.raises(ReasonMissing):
-        done(case, RecordUnitDecision(UNIT, " ", date(2023, 12, 29)))
-    after = done(case, RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 29))).state
+        apply_request(case, RecordUnitDecision(UNIT, " ", date(2023, 12, 29)))
+    after = apply_request(case, RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 29))).state
     assert (after.stage, after.outcome) == ("awarded", "awarded_by_unit")
     assert after.decision_number == "7/QĐ"
 
 
 def test_a_units_decision_is_not_dated_after_the_day_in_vietnam():
-    case = nomination(NominationStage.AWAITING_UNIT_DECISION)
+    case = build_nomination(NominationStage.AWAITING_UNIT_DECISION)
     after_midnight = datetime(2023, 12, 28, 18, tzinfo=UTC)
     RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 29)).check_before_accepting(case, after_midnight)
     with pytest.raises(DayAhead):
@@ -129,10 +129,10 @@ def test_a_units_decision_is_not_dated_after_the_day_in_vietnam():
 
 
 def test_each_turn_of_a_complaint_has_its_code_in_the_history():
-    made = done(nomination(NominationStage.REFUSED), Complain(UNIT, "we have enough"), RULES)
+    made = apply_request(build_nomination(NominationStage.REFUSED), Complain(UNIT, "we have enough"), RULES)
     assert made.entry.facts == {"outcome": "complaint_made"}
     for upheld, code in ((True, "complaint_upheld"), (False, "complaint_rejected")):
-        entry = done(made.state, AnswerComplaint(OFFICE, upheld, "seen again")).entry
+        entry = apply_request(made.state, AnswerComplaint(OFFICE, upheld, "seen again")).entry
         assert (entry.tag, entry.facts) == ("standing:complaint:answered", {"outcome": code})
 
 
@@ -140,7 +140,7 @@ def entry_corrected(case, decision_id, number, before, **facts):
     facts |= {"numbers_before": before, "decided_on": "2023-11-01"}
     source = f"decision:{decision_id}"
     list_act = ListAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
-    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR), RULES).state
+    return record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR), RULES).state
 
 
 def in_recovery(money):
@@ -158,7 +158,7 @@ def test_a_corrected_entry_is_identified_by_its_id_and_not_by_a_number_that_anot
 
 @pytest.mark.parametrize(("prize", "stage", "left"), [(7, "in_recovery", 2), (4, "award_cancelled", 0)])
 def test_a_recovery_follows_the_prize_of_a_corrected_day(prize, stage, left):
-    over = done(in_recovery("5"), RecordRecovery(OFFICE, True, 5, "minutes 3")).state
+    over = apply_request(in_recovery("5"), RecordRecovery(OFFICE, True, 5, "minutes 3")).state
     after = entry_corrected(over, "d-1", "12/QĐ-UBND", "12/QĐ-UBND", money=str(prize))
     assert (after.stage, after.recovery.money_due_vnd) == (stage, prize)
     assert after.recovery.money_left_vnd == left

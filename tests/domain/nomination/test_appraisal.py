@@ -24,13 +24,13 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure, Unproven
 from tests.domain import cases
 from tests.domain.cases import NOW
-from tests.domain.eligibility_cases import badge, condition, ground, rules
+from tests.domain.eligibility_cases import badge, build_condition, ground, rules
 
-CASE = cases.nomination()
+CASE = cases.build_nomination()
 GOOD = RatingLevel.GOOD.value
 GROUNDS = (
-    ground("by_rating", condition(Measure.RATING, GOOD)),
-    ground("by_initiative", condition(Measure.INITIATIVE, "provincial")),
+    ground("by_rating", build_condition(Measure.RATING, GOOD)),
+    ground("by_initiative", build_condition(Measure.INITIATIVE, "provincial")),
 )
 RULES = rules(replace(badge(grounds=GROUNDS), id=CASE.award_id))
 EMPTY = SubjectRecord(CASE.honoured_id, CASE.subject_kind, CASE.honoured_name, CASE.unit_id)

@@ -14,11 +14,20 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
-from tests.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
+from tests.domain.cases import (
+    DAY,
+    NOW,
+    apply_request,
+    build_act,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_rulebook,
+)
 
 S = NominationStage
-UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
-SECRETARY, CHAIRMAN = someone(Role.COUNCIL_SECRETARY), someone(Role.CHAIRMAN)
+UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
+SECRETARY, CHAIRMAN = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.CHAIRMAN)
 ENDED = [
     (S.NOT_ACCLAIMED, OFFICE, S.AWAITING_FRESH_BALLOT, "place_on_fresh_ballot"),
     (S.REFUSED, OFFICE, S.IN_APPRAISAL, "pass_appraisal"),
@@ -31,12 +40,14 @@ ENDED = [
 
 def ended(stage: NominationStage) -> Nomination:
     by_decision = stage in {S.AWARDED, S.FORWARDED, S.CANCELLED}
-    return replace(nomination(stage), decision_id="d-1" if by_decision else "", outcome="as it ended", reason="and why")
+    return replace(
+        build_nomination(stage), decision_id="d-1" if by_decision else "", outcome="as it ended", reason="and why"
+    )
 
 
 @pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
 def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, decider, back_at, task):
-    made = done(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
+    made = apply_request(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
     assert (made.outcome, made.reason) == ("as it ended", "and why")
     answering = {
         who
@@ -53,62 +64,62 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, 
                 answer.check_before_accepting(made, NOW)
             continue
         answer.check_before_accepting(made, NOW)
-        after = done(made, answer).state
+        after = apply_request(made, answer).state
         assert after.stage is back_at
         assert [one.act for one in list_open_tasks(after)] == [task]
-        rejected = done(made, of_nomination.AnswerComplaint(who, False, "no")).state
+        rejected = apply_request(made, of_nomination.AnswerComplaint(who, False, "no")).state
         assert (rejected.stage, list_open_tasks(rejected)) == (stage, ())
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
 
 def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
-    held = done(nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    found = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
-    refused = done(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
-    made = done(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
-    again = done(made, of_nomination.AnswerComplaint(OFFICE, True, "it was")).state
+    held = apply_request(build_nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    found = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
+    refused = apply_request(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
+    made = apply_request(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
+    again = apply_request(made, of_nomination.AnswerComplaint(OFFICE, True, "it was")).state
     assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
     assert again.due_at is not None
-    assert done(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
+    assert apply_request(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
 
 
 def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
-    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
-    upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+    made = apply_request(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    upheld = apply_request(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
     list_act = ListAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
-    corrected = record_act_from_other_case(upheld, list_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+    corrected = record_act_from_other_case(upheld, list_act, build_act(SYSTEM_ACTOR, "a slip"), build_rulebook()).state
     assert list_open_tasks(corrected) == ()
 
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
-    case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
-    refused = done(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
+    case, again = build_nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (build_document("copy"),))
+    refused = apply_request(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
     assert of_nomination.Resubmit in of_nomination.list_available_requests(refused, UNIT, NOW)
-    assert done(refused, again).state.stage is S.IN_APPRAISAL
-    other = done(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
+    assert apply_request(refused, again).state.stage is S.IN_APPRAISAL
+    other = apply_request(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
     assert of_nomination.Resubmit not in of_nomination.list_available_requests(other, UNIT, NOW)
     with pytest.raises(WrongStage):
-        done(other, again)
+        apply_request(other, again)
 
 
 def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
-    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    made = apply_request(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
     of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
     for case in (cancelled, of_earlier_version):
-        after = done(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+        after = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
         assert (after.stage, list_open_tasks(after)) == (S.CANCELLED, ())
 
 
 def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry():
     case = ended(S.AWARDED)
     for upheld in (True, False):
-        case = done(case, of_nomination.Complain(UNIT, "the name is wrong")).state
-        case = done(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
+        case = apply_request(case, of_nomination.Complain(UNIT, "the name is wrong")).state
+        case = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
     for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
         list_act = ListAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
-        case = record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+        case = record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR, "a slip"), build_rulebook()).state
         assert [one.act for one in list_open_tasks(case)] == owed
 
 
@@ -128,6 +139,6 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
     ],
 )
 def test_a_second_proposal_is_told_the_way_that_is_open(stage, fields, advice):
-    case = replace(nomination(stage), **fields)
+    case = replace(build_nomination(stage), **fields)
     assert not is_ready_for_new_attempt(case)
     assert of_nomination.build_already_proposed_error(case).facts["whom"] == advice

@@ -10,26 +10,26 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.receipt import Beginning, read_beginning
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
 from suyton.domain.rules.terms import CommendationKind, CutOff
-from tests.domain.cases import DAY, NOW, done, nomination, rulebook, someone
+from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination, build_rulebook
 from tests.factories.blanks import MERIT, pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 
 def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
-    rules = rulebook(*(replace(one, cut_off=CutOff(3, 31, 0, one.citation)) for one in rulebook().awards))
-    case = record_dossier_arrival(nomination(NominationStage.IN_APPRAISAL), rules, NOW)
+    rules = build_rulebook(*(replace(one, cut_off=CutOff(3, 31, 0, one.citation)) for one in build_rulebook().awards))
+    case = record_dossier_arrival(build_nomination(NominationStage.IN_APPRAISAL), rules, NOW)
     last_day = case.lateness.last_day.date()
-    request = SetDayOfReceipt(someone(Role.STANDING_OFFICER), last_day, "Sổ văn bản đến")
-    in_time = done(case, request, rules)
+    request = SetDayOfReceipt(build_actor(Role.STANDING_OFFICER), last_day, "Sổ văn bản đến")
+    in_time = apply_request(case, request, rules)
     assert (in_time.state.lateness, in_time.state.outcome) == (None, "")
     assert in_time.entry.facts["day_of_receipt_before"] == NOW.date().isoformat()
-    late = done(in_time.state, replace(request, received_on=last_day + timedelta(days=1)), rules).state
+    late = apply_request(in_time.state, replace(request, received_on=last_day + timedelta(days=1)), rules).state
     assert (late.lateness.last_day.date(), late.outcome) == (last_day, "late")
 
 
 def test_a_deadline_that_is_counted_from_the_day_of_receipt_keeps_its_pauses():
-    office, rules = someone(Role.STANDING_OFFICER), rulebook()
-    arrived = replace(nomination(NominationStage.IN_APPRAISAL), stage_since=NOW)
+    office, rules = build_actor(Role.STANDING_OFFICER), build_rulebook()
+    arrived = replace(build_nomination(NominationStage.IN_APPRAISAL), stage_since=NOW)
     day = NOW.date() - timedelta(days=7)
     beginning = Beginning(arrived.pack_id, arrived.pack_sha256, "", NOW)
     receiving = SetDayOfReceipt(office, day, "Sổ văn bản đến", beginning=beginning)
@@ -37,22 +37,22 @@ def test_a_deadline_that_is_counted_from_the_day_of_receipt_keeps_its_pauses():
         OpenHold(office, HoldCause.INSPECTION, "Thanh tra"),
         CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Xong"),
     )
-    in_order = done(done(arrived, receiving).state, holding, at=NOW + DAY).state
-    held = done(arrived, holding, at=NOW + DAY).state
-    assert done(held, receiving, at=NOW + 2 * DAY).state.clock == in_order.clock != held.clock
-    resumed = done(held, closing, rules, NOW + 14 * DAY).state
+    in_order = apply_request(apply_request(arrived, receiving).state, holding, at=NOW + DAY).state
+    held = apply_request(arrived, holding, at=NOW + DAY).state
+    assert apply_request(held, receiving, at=NOW + 2 * DAY).state.clock == in_order.clock != held.clock
+    resumed = apply_request(held, closing, rules, NOW + 14 * DAY).state
     assert (
-        done(resumed, receiving, at=NOW + 15 * DAY).state.due_at
-        == done(in_order, closing, at=NOW + 14 * DAY).state.due_at
+        apply_request(resumed, receiving, at=NOW + 15 * DAY).state.due_at
+        == apply_request(in_order, closing, at=NOW + 14 * DAY).state.due_at
     )
 
 
 def test_a_ground_that_the_other_rules_lack_comes_back_with_the_old_day():
-    rules = rule_packs().packs()[-1]
+    rules = load_rule_packs().packs()[-1]
     bare = replace(rules, pack_id="bare", pack_sha256="1" * 64, awards=(replace(rules.award(MERIT), grounds=()),))
     sudden = {"award_id": MERIT, "kind": CommendationKind.SUDDEN, "ground_id": "collective_sudden"}
-    case = replace(nomination(NominationStage.IN_APPRAISAL), **sudden, **pack_of(rules))
-    request = SetDayOfReceipt(someone(Role.STANDING_OFFICER), NOW.date(), "Sổ văn bản đến", bare)
-    moved = done(case, request, rules)
+    case = replace(build_nomination(NominationStage.IN_APPRAISAL), **sudden, **pack_of(rules))
+    request = SetDayOfReceipt(build_actor(Role.STANDING_OFFICER), NOW.date(), "Sổ văn bản đến", bare)
+    moved = apply_request(case, request, rules)
     back = replace(request, rules=rules, beginning=read_beginning(moved.state, [moved.entry]))
-    assert (moved.state.ground_id, done(moved.state, back, bare).state.ground_id) == ("", "collective_sudden")
+    assert (moved.state.ground_id, apply_request(moved.state, back, bare).state.ground_id) == ("", "collective_sudden")

@@ -17,15 +17,15 @@ from suyton.domain.nomination.redaction import (
     redact_for_other_units,
     remove_hold_cause_from_entry,
 )
-from tests.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
+from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, build_document, build_nomination
 
-OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
+OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 DISCLOSURES = map_field_disclosures(Nomination)
 LIFE = (
     of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
     of_nomination.ReturnForSupplement(OFFICE, "a copy is missing"),
-    of_nomination.AnswerConsultation(someone(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
-    of_nomination.Resubmit(UNIT, "", (paper("copy"),), "here it is"),
+    of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
+    of_nomination.Resubmit(UNIT, "", (build_document("copy"),), "here it is"),
     of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "in the papers", "who said it"),
     of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found"),
     of_nomination.Refuse(OFFICE, "not enough"),
@@ -41,9 +41,9 @@ def test_lists_store_the_history_of_the_fields_that_declare_it():
 
 def test_a_past_day_shows_the_case_as_it_was():
     steps = []
-    case = nomination(NominationStage.IN_APPRAISAL)
+    case = build_nomination(NominationStage.IN_APPRAISAL)
     for day, request in enumerate(LIFE):
-        steps.append(done(case, request, at=NOW + day * DAY))
+        steps.append(apply_request(case, request, at=NOW + day * DAY))
         case = steps[-1].state
     of_lists = [name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS]
     for then in steps:
@@ -53,9 +53,9 @@ def test_a_past_day_shows_the_case_as_it_was():
 
 
 def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
-    case = nomination(NominationStage.IN_APPRAISAL)
+    case = build_nomination(NominationStage.IN_APPRAISAL)
     for request in (LIFE[0], LIFE[4]):
-        case = done(case, request).state
+        case = apply_request(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
     read, left = redact_for_other_units(case), without_personal_data(case, NOW)
     assert (read.holds, read.consultations, read.reason, read.outcome) == ((), (), "", "")

@@ -35,9 +35,9 @@ from suyton.domain.rules.terms import (
     Station,
 )
 from suyton.wording import LANGUAGES, Wording
-from tests.domain.cases import DAY, NOW, UNIT, award_rule, nomination, rulebook
+from tests.domain.cases import DAY, NOW, UNIT, award_rule, build_nomination, build_rulebook
 from tests.domain.nomination.test_routes import routes
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 S = NominationStage
 HERE, DONE, TO_COME = StationStanding.HERE, StationStanding.DONE, StationStanding.TO_COME
@@ -47,7 +47,7 @@ CONSULTING = Limit(10, Citation("Art. of opinions", confirmed=True))
 APPRAISING = Citation("Art. of appraisal", confirmed=True)
 LAST_DAY = CutOff(3, 31, 1, Citation("Art. of the last day", confirmed=False))
 BOOK = replace(
-    rulebook(replace(award_rule(), cut_off=LAST_DAY)),
+    build_rulebook(replace(award_rule(), cut_off=LAST_DAY)),
     general=(GeneralRule(GeneralRuleId.HOLD, HOLD_RULE),),
     limits={"consultation_limit_working_days": CONSULTING},
     appraisal_limit_working_days=Limit(20, APPRAISING),
@@ -67,7 +67,7 @@ def codes(found: Explanation, *parts: str) -> list[str]:
 
 
 def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried():
-    found = why(nomination(S.IN_BLOC))
+    found = why(build_nomination(S.IN_BLOC))
     assert standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
     assert [(one.act, one.role) for one in found.awaited] == [("open_ballot", Role.BLOC_LEADER)]
     vote = found.route[0].rules[1]
@@ -76,7 +76,7 @@ def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will
 
 
 def test_a_case_in_appraisal_says_until_when_and_by_which_article():
-    case = replace(nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
+    case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
     found = why(case)
     assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
     (one,) = found.awaited
@@ -86,7 +86,7 @@ def test_a_case_in_appraisal_says_until_when_and_by_which_article():
 
 
 def test_an_expired_limit_is_reported_as_expired():
-    case = replace(nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
+    case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
     found = why(case)
     assert found.awaited[0].late
     assert codes(found, "clocks") == ["clock_overdue"]
@@ -94,7 +94,7 @@ def test_an_expired_limit_is_reported_as_expired():
 
 def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
     case = replace(
-        nomination(S.RETURNED),
+        build_nomination(S.RETURNED),
         returned_from=S.IN_APPRAISAL,
         reason="Thiếu xác nhận",
         due_at=NOW + DAY,
@@ -109,7 +109,7 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
 
 def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
     hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
-    case = replace(nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
+    case = replace(build_nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
     found = why(case)
     assert [(line.code, line.source) for line in found.stopped] == [("held", "Art. of holds")]
     assert [(line.code, dict(line.facts)) for line in found.clocks] == [("clock_stopped", {"days": "7"})]
@@ -119,7 +119,7 @@ def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
 def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
     consultation = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
     silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
-    found = why(replace(nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
+    found = why(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
     assert codes(found, "stopped") == ["agency_awaited", "agency_silent"]
     asking = [one for one in found.awaited if one.act == "answer_consultation"]
     assert {one.source for one in asking} == {"Art. of opinions"}
@@ -127,21 +127,21 @@ def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
 
 def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
     late = Lateness(NOW - DAY, NOW)
-    found = why(replace(nomination(S.IN_APPRAISAL), lateness=late))
+    found = why(replace(build_nomination(S.IN_APPRAISAL), lateness=late))
     (line,) = found.stopped
     assert (line.code, line.source, line.confirmed) == ("late", "Art. of the last day", False)
     assert dict(line.facts)["role"] == "chairman"
     waived = replace(late, waived_by="Chủ tịch")
-    assert why(replace(nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
+    assert why(replace(build_nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
 
 
 @pytest.mark.parametrize(("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")])
 def test_before_a_body_the_body_is_awaited(stage, expected):
-    assert [one.act for one in why(nomination(stage)).awaited] == [expected]
+    assert [one.act for one in why(build_nomination(stage)).awaited] == [expected]
 
 
 def test_an_awarded_case_has_walked_its_whole_route():
-    found = why(replace(nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
+    found = why(replace(build_nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
     assert set(standings(found)) == {DONE}
     assert found.outcome is not None
     assert (found.outcome.code, found.awaited) == ("ended_as", ())
@@ -149,7 +149,7 @@ def test_an_awarded_case_has_walked_its_whole_route():
 
 
 def test_a_refused_case_ended_where_the_audit_log_says_it_was():
-    found = why(nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
+    found = why(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
     ended, beyond = StationStanding.ENDED_HERE, StationStanding.NOT_REACHED
     assert standings(found) == [DONE, DONE, ended, beyond]
 
@@ -161,7 +161,7 @@ def entry(before: str, after: str, at: datetime = NOW) -> Entry:
 def test_a_station_was_left_when_the_case_last_went_on_from_it():
     way = ("in_bloc", "in_ballot", "in_appraisal", "in_council", "in_appraisal", "in_council")
     entries = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
-    left = map_station_exit_times(nomination(S.IN_COUNCIL), entries)
+    left = map_station_exit_times(build_nomination(S.IN_COUNCIL), entries)
     assert left == {Station.BLOC: NOW + 2 * DAY, Station.APPRAISAL: NOW + 5 * DAY}
 
 
@@ -191,7 +191,7 @@ def format_explanation(found: Explanation) -> list[str]:
 )
 def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, stage, returned_from, held, days):
     case = replace(
-        nomination(stage),
+        build_nomination(stage),
         route=route,
         returned_from=returned_from if stage is S.RETURNED else None,
         holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),) if held else (),
@@ -218,7 +218,7 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
     ],
 )
 def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
-    year_rules = rule_packs().select_rulebook_for_year(2024)
+    year_rules = load_rule_packs().select_rulebook_for_year(2024)
     award = year_rules.award(award_id)
     first_rule = explain_station_rules(LAST_STATION_BY_AUTHORITY[award.decided_by], award, year_rules)[0]
     assert (first_rule.source, first_rule.confirmed) == (f"Luật 06/2022/QH15 {clause}", True)
@@ -226,7 +226,7 @@ def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
 
 def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
     book = replace(BOOK, limits={"decision_limit_working_days": Limit(10, APPRAISING)})
-    case = replace(nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
+    case = replace(build_nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
     last = deadline_in_working_days(NOW + DAY, 10 + book.signing_limit_working_days.value, book)
     found = forecast_decision(case, book, NOW)
     assert (found.code, dict(found.facts)) == ("decision_by", {"day": to_local_date(last).isoformat()})
@@ -236,10 +236,10 @@ def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
 
 
 def test_every_open_case_on_every_route_says_when_its_decision_comes_or_on_what_that_depends():
-    awards = rule_packs().select_rulebook_for_year(2024).awards
+    awards = load_rule_packs().select_rulebook_for_year(2024).awards
     for route in {one for award in awards for kind in CommendationKind for one in award.ways(kind).values()}:
         for stage in (stage for stage, stations in STATIONS_BY_STAGE.items() if stations & {*route}):
-            case = replace(nomination(stage), route=route)
+            case = replace(build_nomination(stage), route=route)
             found = forecast_decision(case, BOOK, NOW)
             assert (found is None) is case.is_closed
             assert found is None or all(WORDING.has_message(one, f"explanation.{found.code}") for one in LANGUAGES)

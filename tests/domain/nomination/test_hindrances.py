@@ -25,47 +25,47 @@ from tests.domain.cases import (
     FLAG,
     NOW,
     SOURCE,
-    act,
+    apply_request,
     award_rule,
-    done,
-    nomination,
-    paper,
-    rulebook,
-    someone,
+    build_act,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_rulebook,
 )
 
-OFFICE, CHAIRMAN = someone(Role.STANDING_OFFICER), someone(Role.CHAIRMAN)
-AGENT, UNIT_OFFICER = someone(Role.AGENCY_OFFICER), someone(Role.UNIT_OFFICER)
-RULES = rulebook()
+OFFICE, CHAIRMAN = build_actor(Role.STANDING_OFFICER), build_actor(Role.CHAIRMAN)
+AGENT, UNIT_OFFICER = build_actor(Role.AGENCY_OFFICER), build_actor(Role.UNIT_OFFICER)
+RULES = build_rulebook()
 
 
 def appraised() -> Nomination:
     """A case in appraisal with ten working days left."""
     due = deadline_in_working_days(NOW, 10, RULES)
-    return replace(nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
+    return replace(build_nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
 def consulted_case() -> Nomination:
-    return done(appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")).state
+    return apply_request(appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")).state
 
 
 def passes(case: Nomination, rules: Rulebook = RULES) -> bool:
-    after = done(case, of_nomination.PassAppraisal(OFFICE), rules).state
+    after = apply_request(case, of_nomination.PassAppraisal(OFFICE), rules).state
     return after.stage is not NominationStage.IN_APPRAISAL
 
 
 def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
-    held = done(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "why")).state
+    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "why")).state
     assert (held.due_at, held.clock_left, held.due_because) == (None, 10, "Điều 1")
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
-    free = done(held, closing, at=later).state
+    free = apply_request(held, closing, at=later).state
     assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, 10, RULES))
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
-    held = done(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
-    after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
+    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
+    after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
     assert (after.is_held, after.due_at, after.clock_left) == (True, None, 10)
     assert after.outcome == "hold_confirmed"
     (task,) = list_open_tasks(after)
@@ -74,20 +74,20 @@ def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
 
 @pytest.mark.parametrize("stage", ["awaiting_unit_decision", "returned"])
 def test_after_a_fault_a_unit_that_has_its_case_withdraws_it(stage):
-    case = nomination(NominationStage(stage))
-    held = done(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
-    after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
+    case = build_nomination(NominationStage(stage))
+    held = apply_request(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
+    after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
     assert [(task.act, task.role) for task in list_open_tasks(after)] == [("withdraw", Role.UNIT_OFFICER)]
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():
-    held = done(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    held = done(held, of_nomination.OpenHold(OFFICE, HoldCause.COMPLAINT, "why")).state
+    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    held = apply_request(held, of_nomination.OpenHold(OFFICE, HoldCause.COMPLAINT, "why")).state
     closing = of_nomination.CloseHold(OFFICE, "h2", HoldConclusion.NO_FAULT, "no")
-    after = done(held, closing).state
+    after = apply_request(held, closing).state
     assert (after.is_held, after.due_at) == (True, None)
     with pytest.raises(errors.Unknown):
-        done(after, closing)
+        apply_request(after, closing)
 
 
 @given(left=st.integers(1, 60), pause=st.integers(0, 400))
@@ -103,19 +103,19 @@ def test_a_stopped_clock_never_gains_or_loses_a_working_day(left, pause):
 def test_an_agency_is_asked_once_and_answers_only_for_itself():
     case = consulted_case()
     with pytest.raises(errors.AlreadyConsulted):
-        done(case, of_nomination.Consult(OFFICE, AGENCY, "again?", "Công an tỉnh"))
-    stranger = someone(Role.AGENCY_OFFICER, "elsewhere")
+        apply_request(case, of_nomination.Consult(OFFICE, AGENCY, "again?", "Công an tỉnh"))
+    stranger = build_actor(Role.AGENCY_OFFICER, "elsewhere")
     with pytest.raises(errors.NotAuthorised):
-        done(case, of_nomination.AnswerConsultation(stranger, "c1", True))
+        apply_request(case, of_nomination.AnswerConsultation(stranger, "c1", True))
     with pytest.raises(errors.Unknown):
-        done(case, of_nomination.AnswerConsultation(AGENT, "c2", True))
-    agreed = done(case, of_nomination.AnswerConsultation(AGENT, "c1", True)).state
+        apply_request(case, of_nomination.AnswerConsultation(AGENT, "c2", True))
+    agreed = apply_request(case, of_nomination.AnswerConsultation(AGENT, "c1", True)).state
     assert agreed.consultations[0].answer is AgencyAnswer.POSITIVE
     assert passes(agreed)
 
 
 def test_an_objection_is_a_hold_until_it_is_concluded():
-    objected = done(consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")).state
+    objected = apply_request(consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")).state
     assert (objected.is_held, objected.holds[0].cause) == (True, HoldCause.CONSULTATION)
     assert (objected.due_at, objected.clock_left) == (None, 10)
 
@@ -129,7 +129,7 @@ def test_an_objection_is_a_hold_until_it_is_concluded():
 )
 def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome, open_still):
     rules = replace(RULES, silence=policy)
-    after = record_agency_silence(consulted_case(), "c1", rules, act(SYSTEM_ACTOR, "time over")).state
+    after = record_agency_silence(consulted_case(), "c1", rules, build_act(SYSTEM_ACTOR, "time over")).state
     assert (after.consultations[0].answer, after.consultations[0].is_open) == (answer, open_still)
     assert after.outcome == outcome
     if open_still:
@@ -138,8 +138,8 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
         }
         with pytest.raises(errors.ConsultationOpen):
             passes(after)
-        assert passes(done(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
-        dispensed = done(after, of_nomination.CloseConsultation(OFFICE, "c1", "not needed")).state
+        assert passes(apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
+        dispensed = apply_request(after, of_nomination.CloseConsultation(OFFICE, "c1", "not needed")).state
         assert dispensed.outcome == "agency_dispensed"
         assert passes(dispensed)
     else:
@@ -147,13 +147,13 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
 
 
 def test_a_returned_dossier_is_sent_again_with_something_new():
-    there = (paper("achievement_report"),)
-    case = replace(nomination(NominationStage.RETURNED), summary="First line\n", dossier=there)
+    there = (build_document("achievement_report"),)
+    case = replace(build_nomination(NominationStage.RETURNED), summary="First line\n", dossier=there)
     with pytest.raises(errors.NothingChanged):
         of_nomination.Resubmit(UNIT_OFFICER, "First line", there).check_before_accepting(case, NOW)
     for new in (
         of_nomination.Resubmit(UNIT_OFFICER, "Another line"),
-        of_nomination.Resubmit(UNIT_OFFICER, dossier=(paper("achievement_report", "b"),)),
+        of_nomination.Resubmit(UNIT_OFFICER, dossier=(build_document("achievement_report", "b"),)),
         of_nomination.Resubmit(UNIT_OFFICER, remark="It stands on page 3"),
         of_nomination.Resubmit(UNIT_OFFICER, post="Head of division"),
     ):
@@ -162,17 +162,17 @@ def test_a_returned_dossier_is_sent_again_with_something_new():
 
 def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE))
-    rules = rulebook(rule)
+    rules = build_rulebook(rule)
     case = record_dossier_arrival(appraised(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
     with pytest.raises(errors.LateUnwaived):
         passes(case, rules)
     with pytest.raises(errors.NotAuthorised):
-        done(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)
-    waived = done(case, of_nomination.WaiveLateness(CHAIRMAN, "the post was late"), rules).state
+        apply_request(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)
+    waived = apply_request(case, of_nomination.WaiveLateness(CHAIRMAN, "the post was late"), rules).state
     assert passes(waived, rules)
     with pytest.raises(errors.NotCalledFor):
-        done(waived, of_nomination.WaiveLateness(CHAIRMAN, "again"), rules)
+        apply_request(waived, of_nomination.WaiveLateness(CHAIRMAN, "again"), rules)
     assert record_dossier_arrival(waived, rules, NOW + DAY) == waived
 
 
@@ -180,12 +180,12 @@ def test_only_the_work_of_a_year_can_be_late():
     """A flood in December is rewarded in December, whatever the last day of the year's dossiers."""
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE, (CommendationKind.MERIT,)))
     rescue = replace(appraised(), kind=CommendationKind.SUDDEN)
-    assert record_dossier_arrival(rescue, rulebook(rule), NOW).lateness is None
+    assert record_dossier_arrival(rescue, build_rulebook(rule), NOW).lateness is None
 
 
 def test_a_dossier_on_the_last_day_is_in_time():
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
-    found = record_dossier_arrival(appraised(), rulebook(rule), NOW)
+    found = record_dossier_arrival(appraised(), build_rulebook(rule), NOW)
     assert (found.received_at, found.lateness) == (NOW, None)
 
 
@@ -199,5 +199,8 @@ def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
 
 def test_an_appraisal_by_an_officer_of_the_nominating_unit_says_so():
     both = replace(OFFICE, appointments=(*OFFICE.appointments, *UNIT_OFFICER.appointments))
-    facts = [done(appraised(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit") for one in (OFFICE, both)]
+    facts = [
+        apply_request(appraised(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit")
+        for one in (OFFICE, both)
+    ]
     assert facts == [None, appraised().unit_name]

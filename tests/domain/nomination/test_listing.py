@@ -11,15 +11,15 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.errors import MixedAwards, NominationNotReady
 from suyton.domain.nomination.procedure import NominationStage
-from tests.domain.cases import FLAG, MERIT, nomination
+from tests.domain.cases import FLAG, MERIT, build_nomination
 
-READY = nomination(NominationStage.AWAITING_COUNCIL)
+READY = build_nomination(NominationStage.AWAITING_COUNCIL)
 
 
 def test_each_stands_where_the_list_takes_it_from():
     check_all_at_stage([READY], NominationStage.AWAITING_COUNCIL)
     with pytest.raises(NominationNotReady) as refusal:
-        check_all_at_stage([READY, nomination(NominationStage.IN_BLOC)], NominationStage.AWAITING_COUNCIL)
+        check_all_at_stage([READY, build_nomination(NominationStage.IN_BLOC)], NominationStage.AWAITING_COUNCIL)
     assert refusal.value.facts["stage"] == "in_bloc"
 
 
@@ -32,7 +32,7 @@ def test_a_decision_grants_one_award():
 
 
 def test_a_person_stands_on_the_paper_by_name_with_their_unit():
-    case = nomination(NominationStage.AWAITING_COUNCIL)
+    case = build_nomination(NominationStage.AWAITING_COUNCIL)
     assert build_ballot_candidate(case).unit_name == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")
     assert build_ballot_candidate(person).unit_name == f"Hoàng Thị B, {case.unit_name}"

@@ -24,21 +24,21 @@ from tests.domain.cases import (
     OTHER_UNIT,
     SOURCE,
     UNIT,
-    act,
+    apply_request,
     award_rule,
-    done,
-    nomination,
-    paper,
-    someone,
+    build_act,
+    build_actor,
+    build_document,
+    build_nomination,
 )
 
-UNIT_OFFICER = someone(Role.UNIT_OFFICER)
-LEADER = someone(Role.BLOC_LEADER)
-OFFICE = someone(Role.STANDING_OFFICER)
+UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
+LEADER = build_actor(Role.BLOC_LEADER)
+OFFICE = build_actor(Role.STANDING_OFFICER)
 
 
 def do(case: Nomination, what: NominationAct, actor: Actor, reason: str = "") -> Nomination:
-    return apply_nomination_act(case, what, act(actor, reason)).state
+    return apply_nomination_act(case, what, build_act(actor, reason)).state
 
 
 def test_the_same_unit_award_and_round_name_the_same_nomination():
@@ -46,8 +46,8 @@ def test_the_same_unit_award_and_round_name_the_same_nomination():
 
 
 def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
-    papers = (paper("submission_letter"), paper("achievement_report", "b"))
-    proposed = done(nomination(), Propose(UNIT_OFFICER, "Well", papers))
+    papers = (build_document("submission_letter"), build_document("achievement_report", "b"))
+    proposed = apply_request(build_nomination(), Propose(UNIT_OFFICER, "Well", papers))
     case, entry = proposed.state, proposed.entry
     assert case.stage is NominationStage.IN_BLOC
     assert (case.dossier, case.summary, case.proposed_at) == (papers, "Well", NOW)
@@ -61,7 +61,9 @@ def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
 
 def test_an_officer_of_another_unit_may_not_propose_for_this_one():
     with pytest.raises(NotAuthorised):
-        apply_nomination_act(nomination(), NominationAct.PROPOSE, act(someone(Role.UNIT_OFFICER, OTHER_UNIT)))
+        apply_nomination_act(
+            build_nomination(), NominationAct.PROPOSE, build_act(build_actor(Role.UNIT_OFFICER, OTHER_UNIT))
+        )
 
 
 @pytest.mark.parametrize(
@@ -70,7 +72,7 @@ def test_an_officer_of_another_unit_may_not_propose_for_this_one():
     ids=["bloc", "standing body"],
 )
 def test_a_returned_dossier_goes_back_to_whoever_returned_it(stage, returner):
-    returned = do(nomination(stage), NominationAct.RETURN, returner, "the report is unsigned")
+    returned = do(build_nomination(stage), NominationAct.RETURN, returner, "the report is unsigned")
     assert (returned.stage, returned.returned_from) == (NominationStage.RETURNED, stage)
     assert returned.reason == "the report is unsigned"
     again = do(returned, NominationAct.RESUBMIT, UNIT_OFFICER, "signed now")
@@ -79,19 +81,19 @@ def test_a_returned_dossier_goes_back_to_whoever_returned_it(stage, returner):
 
 
 def test_a_resubmission_adds_papers_and_keeps_the_same_file_once():
-    letter, report = paper("submission_letter"), paper("achievement_report", "b")
-    returned = replace(nomination(NominationStage.RETURNED), dossier=(letter,))
+    letter, report = build_document("submission_letter"), build_document("achievement_report", "b")
+    returned = replace(build_nomination(NominationStage.RETURNED), dossier=(letter,))
     resubmission = Act("k2", UNIT_OFFICER, NOW, attachments=(letter, report))
     after = apply_nomination_act(returned, NominationAct.RESUBMIT, resubmission).state
     assert after.dossier == (letter, report)
 
 
 def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
-    case = replace(nomination(NominationStage.IN_SIGNING), reason="the report is unsigned")
+    case = replace(build_nomination(NominationStage.IN_SIGNING), reason="the report is unsigned")
     awarded = apply_nomination_act(
         case,
         NominationAct.AWARD,
-        act(SYSTEM_ACTOR),
+        build_act(SYSTEM_ACTOR),
         apply_effects=lambda case: Change(replace(case, decision_number="12/QĐ-UBND")),
     ).state
     assert (awarded.stage, awarded.reason) == (NominationStage.AWARDED, "")
@@ -99,7 +101,7 @@ def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
 
 
 def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returned():
-    by_bloc = nomination(NominationStage.RETURNED)
+    by_bloc = build_nomination(NominationStage.RETURNED)
     ended = do(by_bloc, NominationAct.NOT_ACCLAIM, SYSTEM_ACTOR, "not supplemented in time")
     assert ended.stage is NominationStage.NOT_ACCLAIMED
     by_office = replace(by_bloc, returned_from=NominationStage.IN_APPRAISAL)
@@ -108,7 +110,7 @@ def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returne
 
 
 def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
-    held = replace(nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9)
+    held = replace(build_nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9)
     withdrawn = do(held, NominationAct.WITHDRAW, UNIT_OFFICER, "an error in the report")
     assert (withdrawn.is_closed, withdrawn.reason) == (True, "an error in the report")
     assert (withdrawn.sitting_id, withdrawn.decision_id) == ("s-1", "d-1")
@@ -118,30 +120,32 @@ def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
 
 
 def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer():
-    listed = replace(nomination(NominationStage.IN_COUNCIL), sitting_id="s-1")
+    listed = replace(build_nomination(NominationStage.IN_COUNCIL), sitting_id="s-1")
     assert do(listed, NominationAct.TAKE_OFF_AGENDA, SYSTEM_ACTOR, "called off").sitting_id == ""
-    drafted = replace(nomination(NominationStage.IN_SIGNING), decision_id="d-1", sitting_id="s-1")
+    drafted = replace(build_nomination(NominationStage.IN_SIGNING), decision_id="d-1", sitting_id="s-1")
     back = do(drafted, NominationAct.SEND_BACK, SYSTEM_ACTOR, "a name is wrong")
     assert (back.decision_id, back.sitting_id, back.reason) == ("", "s-1", "a name is wrong")
 
 
 def test_the_dossier_must_hold_every_kind_the_award_asks_for():
     rule = award_rule()
-    check_dossier_complete(rule, (paper("submission_letter"), paper("achievement_report"), paper("other")))
+    check_dossier_complete(
+        rule, (build_document("submission_letter"), build_document("achievement_report"), build_document("other"))
+    )
     with pytest.raises(DossierIncomplete) as lacking:
-        check_dossier_complete(rule, (paper("submission_letter"),))
+        check_dossier_complete(rule, (build_document("submission_letter"),))
     assert lacking.value.facts == {"missing": "achievement_report"}
 
 
 def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ground = Ground("by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",))
     rule = replace(award_rule(), grounds=(ground,))
-    plain = (paper("submission_letter"), paper("achievement_report"))
+    plain = (build_document("submission_letter"), build_document("achievement_report"))
     check_dossier_complete(rule, plain)
     with pytest.raises(DossierIncomplete) as lacking:
         check_dossier_complete(rule, plain, ground_id="by_initiative")
     assert lacking.value.facts == {"missing": "proof"}
-    check_dossier_complete(rule, (*plain, paper("proof")), ground_id="by_initiative")
+    check_dossier_complete(rule, (*plain, build_document("proof")), ground_id="by_initiative")
 
 
 @pytest.mark.parametrize(
@@ -156,9 +160,9 @@ def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ],
 )
 def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
-    (task,) = list_open_tasks(replace(nomination(stage), due_at=NOW + DAY))
+    (task,) = list_open_tasks(replace(build_nomination(stage), due_at=NOW + DAY))
     assert (task.role, task.scope_id, task.until) == (role, scope, NOW + DAY)
-    assert task.subject == nomination().chain
+    assert task.subject == build_nomination().chain
 
 
 @pytest.mark.parametrize(
@@ -173,11 +177,11 @@ def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
     ],
 )
 def test_nobody_is_awaited_by_a_case_that_is_with_another_or_over(stage):
-    assert list_open_tasks(nomination(stage)) == ()
+    assert list_open_tasks(build_nomination(stage)) == ()
 
 
 def test_a_person_is_named_with_their_unit_and_a_unit_by_itself():
-    case = nomination(NominationStage.AWAITING_COUNCIL)
+    case = build_nomination(NominationStage.AWAITING_COUNCIL)
     assert case.title == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")
     assert person.title == f"Hoàng Thị B, {case.unit_name}"

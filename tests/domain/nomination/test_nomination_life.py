@@ -11,15 +11,15 @@ from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, Nom
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act
 from tests.domain.authority_table import TABLES
-from tests.domain.cases import HOUR, NOW, UNIT, nomination, someone
+from tests.domain.cases import HOUR, NOW, UNIT, build_actor, build_nomination
 
 ACTORS: dict[str, Actor] = {
-    "unit_officer": someone(Role.UNIT_OFFICER),
-    "unit_officer elsewhere": someone(Role.UNIT_OFFICER, "another-unit"),
-    "bloc_leader": someone(Role.BLOC_LEADER),
-    "standing_officer": someone(Role.STANDING_OFFICER),
-    "chairman": someone(Role.CHAIRMAN),
-    "auditor": someone(Role.AUDITOR),
+    "unit_officer": build_actor(Role.UNIT_OFFICER),
+    "unit_officer elsewhere": build_actor(Role.UNIT_OFFICER, "another-unit"),
+    "bloc_leader": build_actor(Role.BLOC_LEADER),
+    "standing_officer": build_actor(Role.STANDING_OFFICER),
+    "chairman": build_actor(Role.CHAIRMAN),
+    "auditor": build_actor(Role.AUDITOR),
     "process": SYSTEM_ACTOR,
 }
 TABLE = TABLES["nomination"]
@@ -30,7 +30,7 @@ class NominationLife(RuleBasedStateMachine):
 
     @initialize()
     def begin(self) -> None:
-        self.case: Nomination = nomination()
+        self.case: Nomination = build_nomination()
         self.now = NOW
         self.recorded = 0
 
@@ -125,7 +125,7 @@ def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above
         for act in NominationAct:
             for who, actor in ACTORS.items():
                 try:
-                    done = apply_nomination_act(nomination(stage), act, Act("k", actor, NOW, "a reason"))
+                    done = apply_nomination_act(build_nomination(stage), act, Act("k", actor, NOW, "a reason"))
                 except DomainError:
                     continue
                 if done.state.stage is not stage:

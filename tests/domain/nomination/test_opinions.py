@@ -14,11 +14,19 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.terms import Silence
-from tests.domain.cases import NOW, act, done, nomination, paper, rulebook, someone
+from tests.domain.cases import (
+    NOW,
+    apply_request,
+    build_act,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_rulebook,
+)
 
-OFFICE = someone(Role.STANDING_OFFICER)
+OFFICE = build_actor(Role.STANDING_OFFICER)
 BODIES = (("Party",), ("Police", "Foreign affairs"))
-RULES = rulebook(*(replace(one, opinions=BODIES, publication_after_council=7) for one in rulebook().awards))
+RULES = build_rulebook(*(replace(one, opinions=BODIES, publication_after_council=7) for one in build_rulebook().awards))
 LATER = NOW + timedelta(days=30)
 
 
@@ -26,16 +34,16 @@ def recommend(case):
     route = RULES.award(case.award_id).route(case.kind)
     case = replace(case, stage=NominationStage.IN_COUNCIL, route=route, sitting_id="s")
     list_act = ListAct(NominationAct.RECOMMEND, "sitting:s", "k")
-    return record_act_from_other_case(case, list_act, act(SYSTEM_ACTOR), RULES).state
+    return record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR), RULES).state
 
 
 def do(case, kind, *fields, at=NOW):
-    return done(case, kind(OFFICE, *fields), RULES, at).state
+    return apply_request(case, kind(OFFICE, *fields), RULES, at).state
 
 
 def answer(case, *bodies, agrees=True):
     for body in bodies:
-        case = do(case, requests.AnswerConsultation, body, agrees, "", paper("agency_answer"))
+        case = do(case, requests.AnswerConsultation, body, agrees, "", build_document("agency_answer"))
     return case
 
 
@@ -43,7 +51,7 @@ def list_awaited(case):
     return [one.agency_name for one in case.open_consultations], [task.act for task in list_open_tasks(case)]
 
 
-WAITING = recommend(nomination())
+WAITING = recommend(build_nomination())
 
 
 def test_the_bodies_are_asked_in_turn_and_the_name_is_published_last():
@@ -67,7 +75,7 @@ def test_nothing_replaces_the_scan_of_a_required_opinion():
         do(WAITING, requests.AnswerConsultation, "Party", True)
     with pytest.raises(errors.OpinionRequired):
         do(WAITING, requests.CloseConsultation, "c1", "No answer")
-    silent = record_agency_silence(WAITING, "c1", replace(RULES, silence=Silence.CONSENT), act(SYSTEM_ACTOR, "–"))
+    silent = record_agency_silence(WAITING, "c1", replace(RULES, silence=Silence.CONSENT), build_act(SYSTEM_ACTOR, "–"))
     with pytest.raises(errors.OpinionRequired):
         do(silent.state, requests.ConcludeOpinions)
 

@@ -13,9 +13,9 @@ from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
-from tests.domain.cases import NOW, nomination, someone
+from tests.domain.cases import NOW, build_actor, build_nomination
 
-UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
+UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
 A, S = NominationAct, NominationStage
 
 NEXT = {
@@ -56,7 +56,7 @@ def forward(case: Nomination) -> Nomination:
 
 @given(route=routes())
 def test_a_route_always_ends_with_what_its_last_station_gives(route):
-    case = replace(nomination(), route=route)
+    case = replace(build_nomination(), route=route)
     for _ in range(20):
         if case.stage in CLOSED_STAGES:
             break
@@ -67,7 +67,7 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
 
 @given(route=routes(), at=st.integers(0, 9), cause=st.sampled_from(HoldCause))
 def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cause):
-    case = forward(replace(nomination(), route=route))
+    case = forward(replace(build_nomination(), route=route))
     for _ in range(at):
         case = case if case.stage in CLOSED_STAGES else forward(case)
     if case.stage in CLOSED_STAGES:
@@ -94,7 +94,7 @@ def test_every_act_that_a_hold_stops_is_refused_by_name(act):
     actor = dict(NEXT.values()).get(act, SYSTEM_ACTOR)
     if act is NominationAct.CONCLUDE_OPINIONS:  # a station that only some rules add
         stage, actor = S.AWAITING_OPINIONS, NEXT[S.IN_APPRAISAL][1]
-    held = replace(nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))
+    held = replace(build_nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))
     with pytest.raises(CaseHeld) as refusal:
         apply_nomination_act(held, act, Act("k", actor, NOW, "a reason"))
     is_by_unit = act is NominationAct.RECORD_UNIT_DECISION

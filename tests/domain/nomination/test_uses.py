@@ -18,7 +18,7 @@ from suyton.domain.nomination.reservations import (
 )
 from tests.domain import cases
 
-CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))
+CASE = replace(cases.build_nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))
 Stage = NominationStage
 
 
@@ -45,7 +45,7 @@ def test_what_a_case_uses_is_named_once_and_in_one_order():
     )
     turned = replace(CASE, initiatives=("sk-1", "sk-2"))
     assert list_reserved_achievements(turned) == list_reserved_achievements(CASE)
-    assert list_reserved_achievements(cases.nomination()) == ()
+    assert list_reserved_achievements(cases.build_nomination()) == ()
 
 
 def test_one_deed_of_two_subjects_is_two_achievements():

@@ -23,20 +23,20 @@ from tests.domain.eligibility_cases import (
     TITLE,
     YEAR,
     badge,
+    build_condition,
+    build_record,
     claim,
-    condition,
     ground,
     initiative,
+    judge_claim,
     one,
     rated,
-    record,
     titles,
-    verdict,
 )
 
 OPEN_TO_ALL = badge()
-TWO_TITLES = badge(condition(Measure.HONOUR, TITLE, years=2))
-AN_INITIATIVE = badge(condition(Measure.INITIATIVE, "grassroots"))
+TWO_TITLES = badge(build_condition(Measure.HONOUR, TITLE, years=2))
+AN_INITIATIVE = badge(build_condition(Measure.INITIATIVE, "grassroots"))
 
 
 @pytest.mark.parametrize(
@@ -50,8 +50,8 @@ AN_INITIATIVE = badge(condition(Measure.INITIATIVE, "grassroots"))
     ],
 )
 def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expected):
-    given = record(holds=(RecordedHold("inspection", since, to),))
-    found = verdict(OPEN_TO_ALL, given, claim(on=on))
+    given = build_record(holds=(RecordedHold("inspection", since, to),))
+    found = judge_claim(OPEN_TO_ALL, given, claim(on=on))
     assert found.answer is expected
     if expected is NOT_ELIGIBLE:
         assert one(found, "hold").would_change == ("hold_closed:inspection",)
@@ -69,51 +69,51 @@ def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expe
     ],
 )
 def test_a_year_that_a_disciplinary_period_reaches_does_not_count(since, to, expected):
-    given = record(disciplines=(Discipline("warning", since, to),))
-    assert verdict(OPEN_TO_ALL, given).answer is expected
+    given = build_record(disciplines=(Discipline("warning", since, to),))
+    assert judge_claim(OPEN_TO_ALL, given).answer is expected
 
 
 def test_a_disciplinary_period_breaks_a_chain_of_years():
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = record(honours=titles(2023, 2024), disciplines=over)
-    found = verdict(TWO_TITLES, given)
+    given = build_record(honours=titles(2023, 2024), disciplines=over)
+    found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
     assert one(found, "discipline_period").answer is ELIGIBLE
     assert one(found, "honour").would_change == ("discipline:2023",)
     without = tuple(rule for rule in GeneralRuleId if rule is not GeneralRuleId.DISCIPLINE_PERIOD)
-    assert verdict(TWO_TITLES, given, general=without).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, given, general=without).answer is ELIGIBLE
 
 
 def test_an_initiative_of_a_year_under_discipline_does_not_count():
-    award = badge(condition(Measure.INITIATIVE, "grassroots", years=2))
+    award = badge(build_condition(Measure.INITIATIVE, "grassroots", years=2))
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = record(known=DECADE, initiatives=(initiative("a", year=2023),))
-    assert verdict(award, given).answer is ELIGIBLE
-    assert verdict(award, replace(given, disciplines=over)).answer is NOT_ELIGIBLE
+    given = build_record(known=DECADE, initiatives=(initiative("a", year=2023),))
+    assert judge_claim(award, given).answer is ELIGIBLE
+    assert judge_claim(award, replace(given, disciplines=over)).answer is NOT_ELIGIBLE
 
 
 def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
     member = Discipline("reprimand", date(YEAR, 2, 1), None, of_member=True)
-    assert verdict(OPEN_TO_ALL, record(COLLECTIVE, disciplines=(member,))).answer is ELIGIBLE
+    assert judge_claim(OPEN_TO_ALL, build_record(COLLECTIVE, disciplines=(member,))).answer is ELIGIBLE
 
 
 def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
     reward = Honour("letter", 2024, SUDDEN, achievement_id="flood", nomination_id="n1")
     claimed = claim(achievement_id="flood")
-    found = verdict(OPEN_TO_ALL, record(honours=(reward,)), claimed)
+    found = judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claimed)
     assert found.answer is NOT_ELIGIBLE
     assert one(found, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
-    cancelled = record(honours=(replace(reward, cancelled=True),))
-    assert verdict(OPEN_TO_ALL, cancelled, claimed).answer is ELIGIBLE
+    cancelled = build_record(honours=(replace(reward, cancelled=True),))
+    assert judge_claim(OPEN_TO_ALL, cancelled, claimed).answer is ELIGIBLE
     another = claim(achievement_id="drought")
-    assert verdict(OPEN_TO_ALL, record(honours=(reward,)), another).answer is ELIGIBLE
+    assert judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), another).answer is ELIGIBLE
     itself = claim(achievement_id="flood", nomination_id="n1")
-    assert verdict(OPEN_TO_ALL, record(honours=(reward,)), itself).answer is ELIGIBLE
+    assert judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), itself).answer is ELIGIBLE
 
 
 def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     reward = Honour("letter", YEAR, SUDDEN, achievement_id="lu", achievement_name="Chống lũ")
-    found = one(verdict(OPEN_TO_ALL, record(honours=(reward,)), claim(achievement_id="flood")), "one_reward")
+    found = one(judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claim(achievement_id="flood")), "one_reward")
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.others")
     assert dict(found.facts)["others"] == "Chống lũ"
 
@@ -127,7 +127,7 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
 
     def judged(award: str, honour: Honour) -> Finding:
         asks = Claim(award, YEAR, nomination_id="n2")
-        found = judge_eligibility(record(COLLECTIVE, honours=(honour,)), asks, PACK)
+        found = judge_eligibility(build_record(COLLECTIVE, honours=(honour,)), asks, PACK)
         return one(found, "one_reward_a_year")
 
     found = judged(CERTIFICATE, honour)
@@ -160,7 +160,7 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
     served = Honour(had, YEAR - 1, initiatives=("a",), nomination_id="n1")
     spent = initiative("a", "provincial", YEAR - 1)
     for made in (spent, replace(spent, used_for="n1"), replace(spent, used_for=had)):
-        given = record(known=DECADE, initiatives=(made,), honours=(served,))
+        given = build_record(known=DECADE, initiatives=(made,), honours=(served,))
         found = judge_eligibility(given, Claim(asked, YEAR), PACK)
         is_left_out = one(found, "initiative_once").code == "initiative_once.left_out"
         assert is_left_out is (expected is NOT_ELIGIBLE)
@@ -177,7 +177,7 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
     ],
 )
 def test_achievements_count_from_the_end_of_a_disciplinary_period(since, to, expected):
-    given = record(disciplines=(Discipline("reprimand", since, to),))
+    given = build_record(disciplines=(Discipline("reprimand", since, to),))
     found = one(judge_eligibility(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
     assert found.answer is expected
     if expected is CANNOT_TELL:
@@ -191,7 +191,7 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
     excellent = rated(y2022=EXCELLENT, y2023=EXCELLENT, y2024=EXCELLENT)
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
-        given = record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
+        given = build_record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
         found = [
             finding.answer
             for finding in judge_eligibility(given, asks, PACK).findings
@@ -201,38 +201,38 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
 
 
 def test_a_claim_that_names_no_achievement_says_so():
-    unnamed = record(honours=(Honour("letter", 2024, SUDDEN),))
-    found = one(verdict(OPEN_TO_ALL, unnamed), "one_reward")
+    unnamed = build_record(honours=(Honour("letter", 2024, SUDDEN),))
+    found = one(judge_claim(OPEN_TO_ALL, unnamed), "one_reward")
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.unnamed")
 
 
 def test_sudden_honours_do_not_carry_a_merit_award():
-    given = record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
-    found = verdict(TWO_TITLES, given)
+    given = build_record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
+    found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
     finding = one(found, "no_sudden_toward_merit")
     assert finding.code == "no_sudden_toward_merit.left_out"
     assert finding.used == ("honour 2024: title (sudden)",)
-    assert verdict(TWO_TITLES, given, claim(kind=SUDDEN)).answer is ELIGIBLE
-    assert verdict(TWO_TITLES, given, general=()).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, given, claim(kind=SUDDEN)).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, given, general=()).answer is ELIGIBLE
 
 
 def test_a_cancelled_honour_counts_for_nothing():
     held, struck = titles(2023, 2024)
-    given = record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
-    assert verdict(TWO_TITLES, given).answer is NOT_ELIGIBLE
+    given = build_record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
+    assert judge_claim(TWO_TITLES, given).answer is NOT_ELIGIBLE
 
 
 def test_an_initiative_is_used_once():
     spare = initiative("a")
-    subject_record = record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
-    rewarded = record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
+    subject_record = build_record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
+    rewarded = build_record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
     for given in (subject_record, rewarded):
-        found = verdict(AN_INITIATIVE, given)
+        found = judge_claim(AN_INITIATIVE, given)
         assert found.answer is NOT_ELIGIBLE
         assert one(found, "initiative_once").facts == (("initiatives", "a"),)
-        assert verdict(AN_INITIATIVE, given, general=()).answer is ELIGIBLE
-    assert verdict(AN_INITIATIVE, subject_record, claim(nomination_id="n1")).answer is ELIGIBLE
+        assert judge_claim(AN_INITIATIVE, given, general=()).answer is ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, subject_record, claim(nomination_id="n1")).answer is ELIGIBLE
 
 
 @pytest.mark.parametrize(
@@ -241,46 +241,46 @@ def test_an_initiative_is_used_once():
 )
 def test_two_initiatives_are_one_only_if_they_share_a_name(names, expected):
     first, second = (replace(initiative(id_), name=name) for id_, name in zip("ab", names, strict=True))
-    needs_two = badge(condition(Measure.INITIATIVE, "grassroots", count=2))
-    assert verdict(needs_two, record(known=DECADE, initiatives=(first, second))).answer is expected
-    one_used = record(known=DECADE, initiatives=(replace(first, used_for="n1"), second))
-    assert verdict(AN_INITIATIVE, one_used).answer is expected
+    needs_two = badge(build_condition(Measure.INITIATIVE, "grassroots", count=2))
+    assert judge_claim(needs_two, build_record(known=DECADE, initiatives=(first, second))).answer is expected
+    one_used = build_record(known=DECADE, initiatives=(replace(first, used_for="n1"), second))
+    assert judge_claim(AN_INITIATIVE, one_used).answer is expected
 
 
 def test_a_claim_that_names_an_initiative_gets_the_scope_that_another_unit_recorded():
-    award = badge(condition(Measure.INITIATIVE, "provincial"))
+    award = badge(build_condition(Measure.INITIATIVE, "provincial"))
     entries = initiative("a"), replace(initiative("a", "provincial"), id="b"), initiative("c")
-    given = record(known=DECADE, initiatives=entries)
-    assert verdict(award, given, claim(initiatives=("a",))).answer is ELIGIBLE
-    assert verdict(award, given, claim(initiatives=("c",))).answer is NOT_ELIGIBLE
+    given = build_record(known=DECADE, initiatives=entries)
+    assert judge_claim(award, given, claim(initiatives=("a",))).answer is ELIGIBLE
+    assert judge_claim(award, given, claim(initiatives=("c",))).answer is NOT_ELIGIBLE
 
 
 def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
-    given = record(
+    given = build_record(
         known=DECADE,
         initiatives=(initiative("a"),),
         honours=(Honour("letter", 2024, initiatives=("a",), nomination_id="n1"),),
     )
-    assert verdict(AN_INITIATIVE, given, claim(nomination_id="n1")).answer is ELIGIBLE
-    assert verdict(AN_INITIATIVE, given, claim(nomination_id="n2")).answer is NOT_ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, given, claim(nomination_id="n1")).answer is ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, given, claim(nomination_id="n2")).answer is NOT_ELIGIBLE
 
 
 def test_the_subjects_own_period_is_not_reported_as_somebody_disciplined_in_the_year():
-    award = badge(condition(Measure.NO_DISCIPLINE, "warning"))
+    award = badge(build_condition(Measure.NO_DISCIPLINE, "warning"))
     over = (Discipline("warning", date(2023, 2, 1), date(2024, 2, 1)),)
-    found = verdict(award, record(known=DECADE, disciplines=over))
+    found = judge_claim(award, build_record(known=DECADE, disciplines=over))
     assert one(found, "discipline_period").answer is NOT_ELIGIBLE
     assert one(found, "no_discipline").answer is ELIGIBLE
 
 
 def test_a_cancelled_honour_gives_its_initiative_back():
     struck = Honour("letter", 2024, initiatives=("a",), cancelled=True)
-    given = record(initiatives=(initiative("a"),), honours=(struck,))
-    assert verdict(AN_INITIATIVE, given).answer is ELIGIBLE
+    given = build_record(initiatives=(initiative("a"),), honours=(struck,))
+    assert judge_claim(AN_INITIATIVE, given).answer is ELIGIBLE
 
 
 def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
-    found = verdict(badge(subjects=(COLLECTIVE,)), record(PERSON, known=DECADE))
+    found = judge_claim(badge(subjects=(COLLECTIVE,)), build_record(PERSON, known=DECADE))
     assert found.answer is NOT_ELIGIBLE
     assert found.findings[0].code == "subject.not_eligible"
     assert found.findings[0].would_change == ()
@@ -288,9 +288,9 @@ def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
 
 GROUNDS = badge(
     grounds=(
-        ground("by_titles", condition(Measure.HONOUR, TITLE, years=2)),
-        ground("by_rating", condition(Measure.RATING, "excellent")),
-        ground("sudden_act", condition(Measure.ATTESTED, "brave_act"), kinds=(SUDDEN,)),
+        ground("by_titles", build_condition(Measure.HONOUR, TITLE, years=2)),
+        ground("by_rating", build_condition(Measure.RATING, "excellent")),
+        ground("sudden_act", build_condition(Measure.ATTESTED, "brave_act"), kinds=(SUDDEN,)),
         ground("collective_only", subjects=(COLLECTIVE,)),
     )
 )
@@ -299,49 +299,49 @@ GROUNDS = badge(
 @pytest.mark.parametrize(
     ("given", "asked", "expected", "ground_id"),
     [
-        (record(ratings=rated(y2024=EXCELLENT)), claim(), ELIGIBLE, "by_rating"),
-        (record(ratings=rated(y2024=GOOD)), claim(), CANNOT_TELL, "by_titles"),
-        (record(known=DECADE), claim(), NOT_ELIGIBLE, "by_titles"),
-        (record(COLLECTIVE, known=DECADE), claim(), ELIGIBLE, "collective_only"),
-        (record(ratings=rated(y2024=EXCELLENT)), claim(ground_id="by_titles"), CANNOT_TELL, "by_titles"),
-        (record(), claim(kind=SUDDEN), CANNOT_TELL, "sudden_act"),
-        (record(), claim(ground_id="sudden_act"), NOT_ELIGIBLE, "sudden_act"),
-        (record(), claim(ground_id="collective_only"), NOT_ELIGIBLE, "collective_only"),
-        (record(), claim(ground_id="unheard_of"), NOT_ELIGIBLE, ""),
+        (build_record(ratings=rated(y2024=EXCELLENT)), claim(), ELIGIBLE, "by_rating"),
+        (build_record(ratings=rated(y2024=GOOD)), claim(), CANNOT_TELL, "by_titles"),
+        (build_record(known=DECADE), claim(), NOT_ELIGIBLE, "by_titles"),
+        (build_record(COLLECTIVE, known=DECADE), claim(), ELIGIBLE, "collective_only"),
+        (build_record(ratings=rated(y2024=EXCELLENT)), claim(ground_id="by_titles"), CANNOT_TELL, "by_titles"),
+        (build_record(), claim(kind=SUDDEN), CANNOT_TELL, "sudden_act"),
+        (build_record(), claim(ground_id="sudden_act"), NOT_ELIGIBLE, "sudden_act"),
+        (build_record(), claim(ground_id="collective_only"), NOT_ELIGIBLE, "collective_only"),
+        (build_record(), claim(ground_id="unheard_of"), NOT_ELIGIBLE, ""),
     ],
 )
 def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, ground_id):
-    found = verdict(GROUNDS, given, asked)  # type: ignore[arg-type]
+    found = judge_claim(GROUNDS, given, asked)  # type: ignore[arg-type]
     assert (found.answer, found.ground_id) == (expected, ground_id)
 
 
 def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
     award = badge(
         grounds=(
-            ground("failing", condition(Measure.RATING, "excellent")),
-            ground("open", condition(Measure.HONOUR, TITLE), condition(Measure.INITIATIVE, "grassroots")),
+            ground("failing", build_condition(Measure.RATING, "excellent")),
+            ground("open", build_condition(Measure.HONOUR, TITLE), build_condition(Measure.INITIATIVE, "grassroots")),
         )
     )
-    found = verdict(award, record(ratings=rated(y2024=GOOD)))
+    found = judge_claim(award, build_record(ratings=rated(y2024=GOOD)))
     assert (found.answer, found.ground_id) == (CANNOT_TELL, "open")
 
 
 def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
-    rating = condition(Measure.RATING, "excellent")
-    award = badge(grounds=(ground("far", condition(Measure.HONOUR, TITLE), rating), ground("near", rating)))
-    found = verdict(award, record(known=DECADE))
+    rating = build_condition(Measure.RATING, "excellent")
+    award = badge(grounds=(ground("far", build_condition(Measure.HONOUR, TITLE), rating), ground("near", rating)))
+    found = judge_claim(award, build_record(known=DECADE))
     assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
 
 
 def test_an_award_without_a_ground_of_the_kind_is_refused():
-    award = badge(grounds=(ground("by_rating", condition(Measure.RATING, "excellent")),))
-    found = verdict(award, record(ratings=rated(y2024=EXCELLENT)), claim(kind=SUDDEN))
+    award = badge(grounds=(ground("by_rating", build_condition(Measure.RATING, "excellent")),))
+    found = judge_claim(award, build_record(ratings=rated(y2024=EXCELLENT)), claim(kind=SUDDEN))
     assert (found.answer, found.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
 
 
 def test_findings_follow_the_order_of_the_rules():
-    award = replace(GROUNDS, requirements=(condition(Measure.LEADS_BLOC),))
-    found = [(finding.rule_id, finding.ground_id) for finding in verdict(award, record()).findings]
+    award = replace(GROUNDS, requirements=(build_condition(Measure.LEADS_BLOC),))
+    found = [(finding.rule_id, finding.ground_id) for finding in judge_claim(award, build_record()).findings]
     assert found == [
         ("subject", ""),
         *((rule.value, "") for rule in GENERAL_RULE_JUDGES),
@@ -353,4 +353,4 @@ def test_findings_follow_the_order_of_the_rules():
 
 def test_an_award_that_the_rulebook_lacks_is_unknown():
     with pytest.raises(AwardUnknown):
-        verdict(OPEN_TO_ALL, record(), claim(award_id="unheard_of"))
+        judge_claim(OPEN_TO_ALL, build_record(), claim(award_id="unheard_of"))

@@ -18,29 +18,29 @@ from tests.domain.eligibility_cases import (
     TITLE,
     YEAR,
     badge,
+    build_condition,
+    build_record,
     claim,
-    condition,
     initiative,
+    judge_claim,
     one,
     rated,
-    record,
     titles,
-    verdict,
 )
 
-TWO_EXCELLENT = condition(Measure.RATING, "excellent", years=2)
-THREE_TITLES = condition(Measure.HONOUR, TITLE, years=3)
-EITHER_TWICE = condition(Measure.RATING_OR_HONOUR, "excellent", TITLE, years=2)
-TWO_INITIATIVES = condition(Measure.INITIATIVE, "grassroots", "provincial", count=2, years=2)
-MOST = condition(Measure.SHARE, "advanced_worker", at_least=Ratio(7, 10))
-ANY_SHARE = condition(Measure.SHARE, "advanced_worker")
-A_MEMBER = condition(Measure.MEMBER_HONOUR, TITLE, "other")
-TWO_MEMBERS = condition(Measure.MEMBER_HONOUR, TITLE, "other", count=2)
-CLEAN = condition(Measure.NO_DISCIPLINE, "warning", "dismissal")
-PROVEN = condition(Measure.ATTESTED, "movement_result", evidence=("movement_report",))
-TWO_HELD = condition(Measure.ATTESTED, "two", held=(Holding(TITLE, times=2),))
-IN_A_ROW = condition(Measure.ATTESTED, "two", held=(Holding(TITLE, times=2, apart=3),))
-BESIDES = condition(Measure.ATTESTED, "both", held=(Holding(TITLE, within=2, besides=("good",)),))
+TWO_EXCELLENT = build_condition(Measure.RATING, "excellent", years=2)
+THREE_TITLES = build_condition(Measure.HONOUR, TITLE, years=3)
+EITHER_TWICE = build_condition(Measure.RATING_OR_HONOUR, "excellent", TITLE, years=2)
+TWO_INITIATIVES = build_condition(Measure.INITIATIVE, "grassroots", "provincial", count=2, years=2)
+MOST = build_condition(Measure.SHARE, "advanced_worker", at_least=Ratio(7, 10))
+ANY_SHARE = build_condition(Measure.SHARE, "advanced_worker")
+A_MEMBER = build_condition(Measure.MEMBER_HONOUR, TITLE, "other")
+TWO_MEMBERS = build_condition(Measure.MEMBER_HONOUR, TITLE, "other", count=2)
+CLEAN = build_condition(Measure.NO_DISCIPLINE, "warning", "dismissal")
+PROVEN = build_condition(Measure.ATTESTED, "movement_result", evidence=("movement_report",))
+TWO_HELD = build_condition(Measure.ATTESTED, "two", held=(Holding(TITLE, times=2),))
+IN_A_ROW = build_condition(Measure.ATTESTED, "two", held=(Holding(TITLE, times=2, apart=3),))
+BESIDES = build_condition(Measure.ATTESTED, "both", held=(Holding(TITLE, within=2, besides=("good",)),))
 KNOWN = (YEAR - 2, YEAR - 1, YEAR)
 
 
@@ -49,55 +49,63 @@ def warned(since: date, level: str = "warning") -> tuple[Discipline, ...]:
 
 
 TABLE = [
-    (TWO_HELD, record(honours=titles(2010, 2024)), ELIGIBLE),
-    (TWO_HELD, record(honours=(*titles(2024), Honour(TITLE, 2024, decision_number="1"))), CANNOT_TELL),
-    (IN_A_ROW, record(honours=titles(2021, 2015, 2018)), ELIGIBLE),
-    (IN_A_ROW, record(honours=titles(2010, 2014, 2018)), CANNOT_TELL),
-    (BESIDES, record(honours=titles(2024), ratings=rated(y2023=GOOD)), ELIGIBLE),
-    (BESIDES, record(honours=titles(2024), ratings=rated(y2022=GOOD)), CANNOT_TELL),
-    (BESIDES, record(honours=titles(2022), ratings=rated(y2024=GOOD)), CANNOT_TELL),
-    (TWO_EXCELLENT, record(ratings=rated(y2023=EXCELLENT, y2024=EXCELLENT)), ELIGIBLE),
-    (TWO_EXCELLENT, record(ratings=rated(y2022=EXCELLENT, y2024=EXCELLENT)), CANNOT_TELL),
-    (TWO_EXCELLENT, record(known=KNOWN, ratings=rated(y2024=EXCELLENT)), NOT_ELIGIBLE),
-    (TWO_EXCELLENT, record(ratings=rated(y2023=GOOD, y2024=EXCELLENT)), NOT_ELIGIBLE),
-    (TWO_EXCELLENT, record(ratings=rated(y2023=GOOD)), NOT_ELIGIBLE),
-    (THREE_TITLES, record(honours=titles(2022, 2023, 2024)), ELIGIBLE),
-    (THREE_TITLES, record(honours=titles(2021, 2022, 2023)), CANNOT_TELL),
-    (THREE_TITLES, record(known=KNOWN, honours=titles(2021, 2022, 2023)), NOT_ELIGIBLE),
-    (EITHER_TWICE, record(ratings=rated(y2023=EXCELLENT), honours=titles(2024)), ELIGIBLE),
-    (EITHER_TWICE, record(ratings=rated(y2023=GOOD), honours=titles(2023, 2024)), ELIGIBLE),
-    (EITHER_TWICE, record(ratings=rated(y2023=GOOD), honours=titles(2024)), CANNOT_TELL),
-    (EITHER_TWICE, record(known=KNOWN, ratings=rated(y2023=GOOD), honours=titles(2024)), NOT_ELIGIBLE),
-    (TWO_INITIATIVES, record(initiatives=(initiative("a"), initiative("b", "provincial", 2023))), ELIGIBLE),
-    (TWO_INITIATIVES, record(known=KNOWN, initiatives=(initiative("a"), initiative("b", year=2022))), NOT_ELIGIBLE),
-    (TWO_INITIATIVES, record(known=KNOWN, initiatives=(initiative("a"), initiative("b", "national"))), NOT_ELIGIBLE),
-    (TWO_INITIATIVES, record(known=(YEAR,), initiatives=(initiative("a"),)), CANNOT_TELL),
-    (MOST, record(shares=(Share(YEAR, "advanced_worker", Ratio(21, 30)),)), ELIGIBLE),
-    (MOST, record(shares=(Share(YEAR, "advanced_worker", Ratio(20, 29)),)), NOT_ELIGIBLE),
-    (MOST, record(shares=(Share(YEAR - 1, "advanced_worker", Ratio(1, 1)),)), CANNOT_TELL),
-    (MOST, record(known=KNOWN, shares=(Share(YEAR, "other", Ratio(1, 1)),)), NOT_ELIGIBLE),
-    (ANY_SHARE, record(shares=(Share(YEAR, "advanced_worker", Ratio(0, 9)),)), ELIGIBLE),
-    (ANY_SHARE, record(known=KNOWN), NOT_ELIGIBLE),
-    (A_MEMBER, record(member_honours=(MemberHonours(YEAR, TITLE, 1),)), ELIGIBLE),
-    (A_MEMBER, record(member_honours=(MemberHonours(YEAR, TITLE, 0),)), CANNOT_TELL),
-    (A_MEMBER, record(known=KNOWN), NOT_ELIGIBLE),
+    (TWO_HELD, build_record(honours=titles(2010, 2024)), ELIGIBLE),
+    (TWO_HELD, build_record(honours=(*titles(2024), Honour(TITLE, 2024, decision_number="1"))), CANNOT_TELL),
+    (IN_A_ROW, build_record(honours=titles(2021, 2015, 2018)), ELIGIBLE),
+    (IN_A_ROW, build_record(honours=titles(2010, 2014, 2018)), CANNOT_TELL),
+    (BESIDES, build_record(honours=titles(2024), ratings=rated(y2023=GOOD)), ELIGIBLE),
+    (BESIDES, build_record(honours=titles(2024), ratings=rated(y2022=GOOD)), CANNOT_TELL),
+    (BESIDES, build_record(honours=titles(2022), ratings=rated(y2024=GOOD)), CANNOT_TELL),
+    (TWO_EXCELLENT, build_record(ratings=rated(y2023=EXCELLENT, y2024=EXCELLENT)), ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=rated(y2022=EXCELLENT, y2024=EXCELLENT)), CANNOT_TELL),
+    (TWO_EXCELLENT, build_record(known=KNOWN, ratings=rated(y2024=EXCELLENT)), NOT_ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=rated(y2023=GOOD, y2024=EXCELLENT)), NOT_ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=rated(y2023=GOOD)), NOT_ELIGIBLE),
+    (THREE_TITLES, build_record(honours=titles(2022, 2023, 2024)), ELIGIBLE),
+    (THREE_TITLES, build_record(honours=titles(2021, 2022, 2023)), CANNOT_TELL),
+    (THREE_TITLES, build_record(known=KNOWN, honours=titles(2021, 2022, 2023)), NOT_ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=rated(y2023=EXCELLENT), honours=titles(2024)), ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=rated(y2023=GOOD), honours=titles(2023, 2024)), ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=rated(y2023=GOOD), honours=titles(2024)), CANNOT_TELL),
+    (EITHER_TWICE, build_record(known=KNOWN, ratings=rated(y2023=GOOD), honours=titles(2024)), NOT_ELIGIBLE),
+    (TWO_INITIATIVES, build_record(initiatives=(initiative("a"), initiative("b", "provincial", 2023))), ELIGIBLE),
+    (
+        TWO_INITIATIVES,
+        build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b", year=2022))),
+        NOT_ELIGIBLE,
+    ),
+    (
+        TWO_INITIATIVES,
+        build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b", "national"))),
+        NOT_ELIGIBLE,
+    ),
+    (TWO_INITIATIVES, build_record(known=(YEAR,), initiatives=(initiative("a"),)), CANNOT_TELL),
+    (MOST, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(21, 30)),)), ELIGIBLE),
+    (MOST, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(20, 29)),)), NOT_ELIGIBLE),
+    (MOST, build_record(shares=(Share(YEAR - 1, "advanced_worker", Ratio(1, 1)),)), CANNOT_TELL),
+    (MOST, build_record(known=KNOWN, shares=(Share(YEAR, "other", Ratio(1, 1)),)), NOT_ELIGIBLE),
+    (ANY_SHARE, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(0, 9)),)), ELIGIBLE),
+    (ANY_SHARE, build_record(known=KNOWN), NOT_ELIGIBLE),
+    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, 1),)), ELIGIBLE),
+    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, 0),)), CANNOT_TELL),
+    (A_MEMBER, build_record(known=KNOWN), NOT_ELIGIBLE),
     (
         TWO_MEMBERS,
-        record(known=KNOWN, member_honours=(MemberHonours(YEAR, TITLE, 1), MemberHonours(YEAR, "other", 1))),
+        build_record(known=KNOWN, member_honours=(MemberHonours(YEAR, TITLE, 1), MemberHonours(YEAR, "other", 1))),
         CANNOT_TELL,
     ),
-    (CLEAN, record(COLLECTIVE, known=KNOWN), ELIGIBLE),
-    (CLEAN, record(COLLECTIVE), CANNOT_TELL),
-    (CLEAN, record(COLLECTIVE, disciplines=warned(date(YEAR, 12, 31))), NOT_ELIGIBLE),
-    (CLEAN, record(COLLECTIVE, KNOWN, disciplines=warned(date(2023, 12, 31))), ELIGIBLE),
-    (CLEAN, record(COLLECTIVE, KNOWN, disciplines=warned(date(YEAR, 1, 1), "reprimand")), ELIGIBLE),
-    (PROVEN, record(attestations=(Attestation(YEAR, "movement_result", True, "ab"),)), ELIGIBLE),
-    (PROVEN, record(attestations=(Attestation(YEAR, "movement_result", True),)), CANNOT_TELL),
-    (PROVEN, record(attestations=(Attestation(YEAR, "movement_result", False),)), NOT_ELIGIBLE),
-    (PROVEN, record(known=KNOWN), NOT_ELIGIBLE),
+    (CLEAN, build_record(COLLECTIVE, known=KNOWN), ELIGIBLE),
+    (CLEAN, build_record(COLLECTIVE), CANNOT_TELL),
+    (CLEAN, build_record(COLLECTIVE, disciplines=warned(date(YEAR, 12, 31))), NOT_ELIGIBLE),
+    (CLEAN, build_record(COLLECTIVE, KNOWN, disciplines=warned(date(2023, 12, 31))), ELIGIBLE),
+    (CLEAN, build_record(COLLECTIVE, KNOWN, disciplines=warned(date(YEAR, 1, 1), "reprimand")), ELIGIBLE),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", True, "ab"),)), ELIGIBLE),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", True),)), CANNOT_TELL),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", False),)), NOT_ELIGIBLE),
+    (PROVEN, build_record(known=KNOWN), NOT_ELIGIBLE),
     (
         PROVEN,
-        record(
+        build_record(
             attestations=(Attestation(YEAR, "movement_result", True, "ab"), Attestation(YEAR, "movement_result", False))
         ),
         CANNOT_TELL,
@@ -111,7 +119,7 @@ TABLE = [
     ids=[f"{number}-{row[0].measure.value}-{row[2].value}" for number, row in enumerate(TABLE)],
 )
 def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expected):
-    found = verdict(badge(required), given)  # type: ignore[arg-type]
+    found = judge_claim(badge(required), given)  # type: ignore[arg-type]
     assert found.answer is expected
     assert one(found, found.findings[-1].rule_id).answer is expected
 
@@ -128,7 +136,7 @@ def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expe
     ],
 )
 def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(measure, terms, asked, expected):
-    assert verdict(badge(condition(measure, **terms)), record(known=KNOWN), asked).answer is expected
+    assert judge_claim(badge(build_condition(measure, **terms)), build_record(known=KNOWN), asked).answer is expected
 
 
 def test_each_measure_and_each_general_rule_has_its_function():
@@ -137,7 +145,7 @@ def test_each_measure_and_each_general_rule_has_its_function():
 
 
 def test_a_finding_gives_source_facts_and_what_would_change_it():
-    found = one(verdict(badge(TWO_EXCELLENT), record(ratings=rated(y2024=EXCELLENT))), "rating")
+    found = one(judge_claim(badge(TWO_EXCELLENT), build_record(ratings=rated(y2024=EXCELLENT))), "rating")
     assert (found.source, found.confirmed) == ("Art. rating", True)
     assert found.code == "rating.cannot_tell"
     assert found.used == ("rating 2024: excellent",)
@@ -147,19 +155,19 @@ def test_a_finding_gives_source_facts_and_what_would_change_it():
 
 
 def test_missing_proof_names_the_paper_that_the_condition_asks_for():
-    found = one(verdict(badge(PROVEN), record()), "attested")
+    found = one(judge_claim(badge(PROVEN), build_record()), "attested")
     assert found.would_change == (f"attestation:movement_result:{YEAR}", "paper:movement_report")
 
 
 def test_a_claim_that_names_initiatives_rests_on_those_alone():
-    both = record(known=KNOWN, initiatives=(initiative("a"), initiative("b")))
+    both = build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b")))
     award = badge(TWO_INITIATIVES)
-    assert verdict(award, both, claim(initiatives=("a", "b"))).answer is ELIGIBLE
-    assert verdict(award, both, claim(initiatives=("a",))).answer is NOT_ELIGIBLE
+    assert judge_claim(award, both, claim(initiatives=("a", "b"))).answer is ELIGIBLE
+    assert judge_claim(award, both, claim(initiatives=("a",))).answer is NOT_ELIGIBLE
 
 
 def test_an_initiative_counts_from_the_day_of_its_recognition():
-    award = badge(condition(Measure.INITIATIVE, "grassroots"))
-    given = record(initiatives=(initiative("a"),))
-    assert verdict(award, given, claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
-    assert verdict(award, given, claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE
+    award = badge(build_condition(Measure.INITIATIVE, "grassroots"))
+    given = build_record(initiatives=(initiative("a"),))
+    assert judge_claim(award, given, claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
+    assert judge_claim(award, given, claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE

@@ -32,35 +32,35 @@ from tests.domain.eligibility_cases import (
     TITLE,
     YEAR,
     badge,
-    condition,
+    build_condition,
     ground,
-    verdict,
+    judge_claim,
 )
 
 AWARD = badge(
-    condition(Measure.NO_DISCIPLINE, "warning"),
+    build_condition(Measure.NO_DISCIPLINE, "warning"),
     grounds=(
-        ground("titles", condition(Measure.HONOUR, TITLE, years=3)),
+        ground("titles", build_condition(Measure.HONOUR, TITLE, years=3)),
         ground(
             "either",
-            condition(Measure.RATING_OR_HONOUR, "excellent", TITLE, years=2),
-            condition(Measure.INITIATIVE, "grassroots", "provincial", count=2, years=2),
+            build_condition(Measure.RATING_OR_HONOUR, "excellent", TITLE, years=2),
+            build_condition(Measure.INITIATIVE, "grassroots", "provincial", count=2, years=2),
         ),
         ground(
             "rating",
-            condition(Measure.RATING, "excellent", "good", years=2),
-            condition(Measure.ATTESTED, "conduct", evidence=("confirmation",)),
+            build_condition(Measure.RATING, "excellent", "good", years=2),
+            build_condition(Measure.ATTESTED, "conduct", evidence=("confirmation",)),
         ),
         ground(
             "collective",
-            condition(Measure.SHARE, "advanced_worker", at_least=Ratio(7, 10)),
-            condition(Measure.MEMBER_HONOUR, TITLE),
+            build_condition(Measure.SHARE, "advanced_worker", at_least=Ratio(7, 10)),
+            build_condition(Measure.MEMBER_HONOUR, TITLE),
             subjects=(COLLECTIVE,),
         ),
         ground(
             "movement",
-            condition(Measure.MOVEMENT_YEARS, count=3),
-            condition(Measure.LEADS_BLOC),
+            build_condition(Measure.MOVEMENT_YEARS, count=3),
+            build_condition(Measure.LEADS_BLOC),
             kinds=(CommendationKind.MOVEMENT,),
         ),
     ),
@@ -125,24 +125,24 @@ claims = st.builds(
 
 @given(records, claims, years)
 def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
-    before = RANK[verdict(AWARD, record, claim).answer]
+    before = RANK[judge_claim(AWARD, record, claim).answer]
     rated = replace(record, ratings=(*record.ratings, Rating(year, EXCELLENT)))
     honoured = replace(record, honours=(*record.honours, Honour(TITLE, year)))
-    assert RANK[verdict(AWARD, rated, claim).answer] >= before
-    assert RANK[verdict(AWARD, honoured, claim).answer] >= before
+    assert RANK[judge_claim(AWARD, rated, claim).answer] >= before
+    assert RANK[judge_claim(AWARD, honoured, claim).answer] >= before
 
 
 @given(records, claims, days)
 def test_an_open_hold_blocks_whatever_else_is_on_record(record, claim, since):
     held = replace(record, holds=(*record.holds, RecordedHold("complaint", since)))
     on = max(since, claim.on or date(YEAR, 12, 31))
-    assert verdict(AWARD, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
+    assert judge_claim(AWARD, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
 
 
 @given(records, claims, st.frozensets(years))
 def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(record, claim, more):
-    before = verdict(AWARD, record, claim).answer
-    after = verdict(AWARD, replace(record, known_years=record.known_years | more), claim).answer
+    before = judge_claim(AWARD, record, claim).answer
+    after = judge_claim(AWARD, replace(record, known_years=record.known_years | more), claim).answer
     assert before in (CANNOT_TELL, after)
 
 
@@ -152,19 +152,19 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
     more = replace(record, initiatives=(*record.initiatives, used))
     # A claim that names none puts forward all, one that names some may name this one too.
     named = replace(claim, initiatives=(*claim.initiatives, "used") if claim.initiatives else ())
-    assert verdict(AWARD, more, named).answer is verdict(AWARD, record, claim).answer
+    assert judge_claim(AWARD, more, named).answer is judge_claim(AWARD, record, claim).answer
 
 
 @given(records, claims, st.randoms(use_true_random=False))
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     facts = [(name, values) for name, values in vars(record).items() if isinstance(values, tuple)]
     other = replace(record, **{name: tuple(chance.sample(values, len(values))) for name, values in facts})
-    assert verdict(AWARD, other, claim) == verdict(AWARD, record, claim)
+    assert judge_claim(AWARD, other, claim) == judge_claim(AWARD, record, claim)
 
 
 @given(records, claims)
 def test_every_finding_that_does_not_hold_names_what_would_change_it(record, claim):
-    for finding in verdict(AWARD, record, claim).findings:
+    for finding in judge_claim(AWARD, record, claim).findings:
         settled = finding.answer is ELIGIBLE
         assert bool(finding.would_change) is not (settled or finding.code in UNFIXABLE_FINDING_CODES)
 
@@ -172,4 +172,4 @@ def test_every_finding_that_does_not_hold_names_what_would_change_it(record, cla
 @given(records, claims)
 def test_a_cancelled_honour_is_as_if_it_were_never_given(record, claim):
     standing = tuple(one for one in record.honours if not one.cancelled)
-    assert verdict(AWARD, replace(record, honours=standing), claim) == verdict(AWARD, record, claim)
+    assert judge_claim(AWARD, replace(record, honours=standing), claim) == judge_claim(AWARD, record, claim)

@@ -10,7 +10,7 @@ from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES, parse_need
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
-from tests.domain.eligibility_cases import verdict
+from tests.domain.eligibility_cases import judge_claim
 from tests.domain.record.test_eligibility_properties import AWARD, claims, records
 
 WORDING = Wording.load()
@@ -19,7 +19,7 @@ UNFILLED = re.compile(r"\{[a-z_]+\}")
 
 @given(records, claims)
 def test_each_finding_is_worded_with_its_own_facts(record, claim):
-    for finding in verdict(AWARD, record, claim).findings:
+    for finding in judge_claim(AWARD, record, claim).findings:
         for language in LANGUAGES:
             sentence = WORDING.format_message(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence

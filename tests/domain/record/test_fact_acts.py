@@ -35,13 +35,13 @@ from suyton.domain.record.record import (
     get_fact_year,
 )
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import NOW, act, someone, subject
+from tests.domain.cases import NOW, build_act, build_actor, subject
 
 TODAY = date(2023, 12, 27)
 GOOD = Rating(2022, RatingLevel.GOOD)
 SUBJECT = subject()
-UNIT = someone(Role.UNIT_OFFICER)
-STANDING = someone(Role.STANDING_OFFICER)
+UNIT = build_actor(Role.UNIT_OFFICER)
+STANDING = build_actor(Role.STANDING_OFFICER)
 
 WHOLE: tuple[Fact, ...] = (
     GOOD,
@@ -56,7 +56,7 @@ WHOLE: tuple[Fact, ...] = (
 
 
 def declared_fact(content: Fact = GOOD) -> RecordedFact:
-    return declare_fact(SUBJECT, "f1", content, None, act(UNIT)).state
+    return declare_fact(SUBJECT, "f1", content, None, build_act(UNIT)).state
 
 
 def test_every_kind_of_fact_has_its_own_shape():
@@ -69,7 +69,7 @@ def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
     fact = declared_fact(content)
     assert fact.standing is FactStanding.DECLARED
     assert build_subject_record(SUBJECT, [fact], (), {}) == build_subject_record(SUBJECT, [], (), {})
-    sure = confirm_fact(SUBJECT, fact, act(STANDING)).state
+    sure = confirm_fact(SUBJECT, fact, build_act(STANDING)).state
     assert build_subject_record(SUBJECT, [sure], (), {}) != build_subject_record(SUBJECT, [], (), {})
 
 
@@ -104,42 +104,42 @@ def test_a_fact_without_a_year_belongs_to_the_year_it_began():
 
 
 def test_only_the_unit_itself_or_the_standing_body_declares():
-    for actor in (someone(Role.UNIT_OFFICER, "so-y-te"), someone(Role.CHAIRMAN)):
+    for actor in (build_actor(Role.UNIT_OFFICER, "so-y-te"), build_actor(Role.CHAIRMAN)):
         with pytest.raises(NotAuthorised):
-            declare_fact(SUBJECT, "f1", GOOD, None, act(actor))
-    assert declare_fact(SUBJECT, "f1", GOOD, None, act(STANDING)).entry.role == "standing_officer"
+            declare_fact(SUBJECT, "f1", GOOD, None, build_act(actor))
+    assert declare_fact(SUBJECT, "f1", GOOD, None, build_act(STANDING)).entry.role == "standing_officer"
 
 
 def test_the_standing_body_may_confirm_what_it_declared_and_a_unit_may_not():
-    own = declare_fact(SUBJECT, "f1", GOOD, None, act(STANDING)).state
-    assert confirm_fact(SUBJECT, own, act(STANDING)).state.standing is FactStanding.CONFIRMED
+    own = declare_fact(SUBJECT, "f1", GOOD, None, build_act(STANDING)).state
+    assert confirm_fact(SUBJECT, own, build_act(STANDING)).state.standing is FactStanding.CONFIRMED
     with pytest.raises(NotAuthorised):
-        confirm_fact(SUBJECT, declared_fact(), act(UNIT))
+        confirm_fact(SUBJECT, declared_fact(), build_act(UNIT))
 
 
 def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
-    sure = confirm_fact(SUBJECT, declared_fact(), act(STANDING)).state
+    sure = confirm_fact(SUBJECT, declared_fact(), build_act(STANDING)).state
     with pytest.raises(ReasonMissing):
-        strike_fact(SUBJECT, sure, act(STANDING))
-    gone = strike_fact(SUBJECT, sure, act(STANDING, "Nhầm năm")).state
+        strike_fact(SUBJECT, sure, build_act(STANDING))
+    gone = strike_fact(SUBJECT, sure, build_act(STANDING, "Nhầm năm")).state
     assert build_subject_record(SUBJECT, [gone], (), {}).ratings == ()
     with pytest.raises(WrongStage):
-        confirm_fact(SUBJECT, gone, act(STANDING))
+        confirm_fact(SUBJECT, gone, build_act(STANDING))
 
 
 def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand():
     honour = RecordedFact("h1", SUBJECT.id, Honour("title", 2022), FactStanding.DECIDED, "process")
     with pytest.raises(WrongStage):
-        strike_fact(SUBJECT, honour, act(STANDING, "Nhầm"))
+        strike_fact(SUBJECT, honour, build_act(STANDING, "Nhầm"))
 
 
 def test_a_year_is_closed_once_it_has_begun_and_only_once():
-    step = close_record_year(SUBJECT, NOW.year, YearStanding.OPEN, act(STANDING))
+    step = close_record_year(SUBJECT, NOW.year, YearStanding.OPEN, build_act(STANDING))
     assert (step.state.year, step.entry.stage_to) == (NOW.year, "year_closed")
     with pytest.raises(FactInvalid):
-        close_record_year(SUBJECT, NOW.year + 1, YearStanding.OPEN, act(STANDING))
+        close_record_year(SUBJECT, NOW.year + 1, YearStanding.OPEN, build_act(STANDING))
     with pytest.raises(WrongStage):
-        close_record_year(SUBJECT, NOW.year, YearStanding.CLOSED, act(STANDING))
+        close_record_year(SUBJECT, NOW.year, YearStanding.CLOSED, build_act(STANDING))
 
 
 def test_the_standing_body_is_awaited_while_something_is_declared():
@@ -149,6 +149,6 @@ def test_the_standing_body_is_awaited_while_something_is_declared():
 
 
 def test_an_initiative_says_which_case_uses_it():
-    sure = confirm_fact(SUBJECT, declared_fact(WHOLE[2]), act(STANDING)).state
+    sure = confirm_fact(SUBJECT, declared_fact(WHOLE[2]), build_act(STANDING)).state
     (initiative,) = build_subject_record(SUBJECT, [sure], (2022,), {"sk-1": "n-1"}).initiatives
     assert initiative.used_for == "n-1"

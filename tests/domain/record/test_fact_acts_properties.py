@@ -10,10 +10,10 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import WrongStage
 from suyton.domain.record.fact_acts import FactStanding, build_subject_record, confirm_fact, declare_fact, strike_fact
 from suyton.domain.record.record import Discipline, Initiative, Rating, RatingLevel
-from tests.domain.cases import act, someone, subject
+from tests.domain.cases import build_act, build_actor, subject
 
 SUBJECT = subject()
-STANDING = replace(act(someone(Role.STANDING_OFFICER)), reason="Nhầm")
+STANDING = replace(build_act(build_actor(Role.STANDING_OFFICER)), reason="Nhầm")
 
 years = st.integers(2018, 2022)
 contents = st.one_of(

@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.record.prospects import ProspectFinder
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel, SubjectRecord
-from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, initiative, rated, record
+from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, build_record, initiative, rated
 
 RULES = RulePacks.load().select_rulebook_for_year(2024)
 FINDER = ProspectFinder(2024, RULES, date(2024, 2, 1))
@@ -35,19 +35,19 @@ def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     ],
 )
 def test_a_person_is_due_where_the_years_behind_hold_or_lack_one_paper(honours, initiatives, lacking):
-    assert due(record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
+    assert due(build_record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
 
 
 def test_nobody_is_due_for_what_stands_against_it_or_was_given_already():
-    known = record(honours=TWICE, initiatives=IN_PROVINCE)
+    known = build_record(honours=TWICE, initiatives=IN_PROVINCE)
     reprimanded = (Discipline("reprimand", date(2023, 3, 1), date(2024, 3, 1)),)
     assert FIGHTER not in due(replace(known, disciplines=reprimanded))
     assert FIGHTER not in due(replace(known, honours=(*TWICE, Honour(FIGHTER, 2024))))
 
 
 def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing():
-    assert due(record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))[CERTIFICATE] == ()
-    assert due(record(COLLECTIVE)) == {}
+    assert due(build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))[CERTIFICATE] == ()
+    assert due(build_record(COLLECTIVE)) == {}
 
 
 PRIME_MINISTER, ORDER = "prime_minister_certificate_of_merit", "state_order"
@@ -67,13 +67,13 @@ THRICE = (Honour(GRASSROOTS, 2021), *TWICE)
     ],
 )
 def test_a_required_earlier_award_is_named_or_the_suggestion_is_left_out(honours, lacking):
-    found = due(replace(record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024))))
+    found = due(replace(build_record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024))))
     assert found.get(PRIME_MINISTER) == lacking
     assert ORDER not in found
 
 
 def test_a_suggestion_names_what_its_own_year_must_still_bring():
-    (found,) = FINDER.list_prospects(record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))
+    (found,) = FINDER.list_prospects(build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))
     assert found.to_come == (
         ("rating:2024", "honour:excellent_labour_collective:2024"),
         *((f"attestation:{what}:2024",) for what in ("well_run", "conduct", "unity")),
@@ -81,5 +81,5 @@ def test_a_suggestion_names_what_its_own_year_must_still_bring():
 
 
 def test_a_year_that_counted_for_the_same_award_is_named():
-    rewarded = record(COLLECTIVE, ratings=rated(y2023=EXCELLENT), honours=(Honour(CERTIFICATE, 2023),))
+    rewarded = build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT), honours=(Honour(CERTIFICATE, 2023),))
     assert due(rewarded)[CERTIFICATE] == ("attestation:another_achievement:2024",)

@@ -6,7 +6,7 @@ from datetime import date
 from suyton.domain.record.record import Claim, Discipline, Honour
 from suyton.domain.record.suggestions import list_missing_facts, suggest_awards, suits_nominee
 from suyton.domain.rules.terms import CommendationKind, UnitKind
-from tests.domain.eligibility_cases import record
+from tests.domain.eligibility_cases import build_record
 from tests.domain.record.test_prospects import CERTIFICATE, FIGHTER, GRASSROOTS, RULES, TWICE
 
 
@@ -16,13 +16,13 @@ def suggest(given, kind=CommendationKind.MERIT, rules=RULES):
 
 
 def test_an_empty_record_gets_awards_that_need_no_past():
-    assert list(suggest(record()))[:4] == [CERTIFICATE, "letter_of_praise", GRASSROOTS, "advanced_worker"]
-    assert list_missing_facts(suggest(record())[GRASSROOTS].open_findings) == [("rating:2024",)]
-    assert next(iter(suggest(record(), CommendationKind.SUDDEN))) == CERTIFICATE
+    assert list(suggest(build_record()))[:4] == [CERTIFICATE, "letter_of_praise", GRASSROOTS, "advanced_worker"]
+    assert list_missing_facts(suggest(build_record())[GRASSROOTS].open_findings) == [("rating:2024",)]
+    assert next(iter(suggest(build_record(), CommendationKind.SUDDEN))) == CERTIFICATE
 
 
 def test_the_award_that_past_years_lead_to_comes_first_with_what_it_lacks():
-    best = next(iter(suggest(replace(record(), honours=TWICE)).values()))
+    best = next(iter(suggest(replace(build_record(), honours=TWICE)).values()))
     assert best.claim.award_id == FIGHTER
     assert list_missing_facts(best.open_findings) == [
         (f"honour:{GRASSROOTS}:2024",),
@@ -31,22 +31,22 @@ def test_the_award_that_past_years_lead_to_comes_first_with_what_it_lacks():
 
 
 def test_an_award_that_is_held_or_ruled_out_is_not_suggested():
-    assert GRASSROOTS not in suggest(replace(record(), honours=(Honour(GRASSROOTS, 2024),)))
-    assert not suggest(replace(record(), disciplines=(Discipline("warning", date(2024, 1, 1)),)))
+    assert GRASSROOTS not in suggest(replace(build_record(), honours=(Honour(GRASSROOTS, 2024),)))
+    assert not suggest(replace(build_record(), disciplines=(Discipline("warning", date(2024, 1, 1)),)))
 
 
 def test_an_award_is_suggested_by_its_rules_whatever_its_id():
     own = replace(RULES.award(CERTIFICATE), id="own_star", grounds=(), is_own=True)
-    assert next(iter(suggest(record(), rules=replace(RULES, awards=(*RULES.awards, own))))) == "own_star"
+    assert next(iter(suggest(build_record(), rules=replace(RULES, awards=(*RULES.awards, own))))) == "own_star"
 
 
 def test_a_movement_is_the_ground_only_if_it_was_asked_for():
-    assert suggest(record())[CERTIFICATE].claim.ground_id == "person_achievements"
-    assert suggest(record(), CommendationKind.MOVEMENT)[CERTIFICATE].claim.ground_id == "person_movement"
+    assert suggest(build_record())[CERTIFICATE].claim.ground_id == "person_achievements"
+    assert suggest(build_record(), CommendationKind.MOVEMENT)[CERTIFICATE].claim.ground_id == "person_movement"
 
 
 def test_no_award_is_cut_off_and_those_that_need_a_past_are_remote():
-    fits = suggest(record())
+    fits = suggest(build_record())
     assert (fits[CERTIFICATE].is_remote, fits[FIGHTER].is_remote) == (False, True)
 
 

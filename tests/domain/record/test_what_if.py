@@ -13,16 +13,26 @@ from suyton.domain.nomination.explanation import (
 )
 from suyton.domain.record.record import Answer, Claim, Rating, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, CutOff, Measure, Route, Station
-from tests.domain.eligibility_cases import BADGE, COLLECTIVE, YEAR, badge, condition, ground, record, rules, source
+from tests.domain.eligibility_cases import (
+    BADGE,
+    COLLECTIVE,
+    YEAR,
+    badge,
+    build_condition,
+    build_record,
+    ground,
+    rules,
+    source,
+)
 
-RATED = condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
-ON_SERVICE = ground("service", condition(Measure.ATTESTED, "service"))
+RATED = build_condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
+ON_SERVICE = ground("service", build_condition(Measure.ATTESTED, "service"))
 AWARD = replace(
     badge(RATED, grounds=(replace(ON_SERVICE, evidence=("service_record",)),)),
     cut_off=CutOff(3, 31, 1, source("Art. of the last day"), (CommendationKind.MERIT,)),
 )
 BOOK = rules(AWARD)
-UNIT = record(COLLECTIVE, unit_id="p1")
+UNIT = build_record(COLLECTIVE, unit_id="p1")
 CLAIM = Claim(BADGE, YEAR, ground_id="service")
 NOON = datetime(YEAR + 1, 3, 31, 5, 0, tzinfo=UTC)
 EVENING = NOON.replace(hour=12)
@@ -63,8 +73,8 @@ def test_a_kind_of_commendation_without_a_route_is_refused():
 
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():
     kept, supposed = Rating(YEAR - 1, RatingLevel.EXCELLENT), Rating(YEAR, RatingLevel.EXCELLENT)
-    stored = record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
-    both = with_hypothetical_facts(stored, record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))
+    stored = build_record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
+    both = with_hypothetical_facts(stored, build_record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))
     assert both.ratings == (kept, supposed)
     assert both.known_years == {YEAR - 1, YEAR}
     assert (both.subject_id, both.unit_id) == (stored.subject_id, stored.unit_id)

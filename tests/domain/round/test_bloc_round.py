@@ -27,31 +27,31 @@ from tests.domain.cases import (
     OTHER_UNIT,
     UNIT,
     UNITS,
-    act,
-    bloc_round,
-    done,
+    apply_request,
+    build_act,
+    build_actor,
+    build_document,
+    build_round,
+    build_rulebook,
     line,
-    paper,
     proposed,
-    rulebook,
-    someone,
 )
 
-LEADER, DEPUTY = someone(Role.BLOC_LEADER), someone(Role.BLOC_DEPUTY)
-OFFICER, OTHER_OFFICER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, OTHER_UNIT)
-SCORING, ADOPTED = bloc_round(RoundStage.SCORING), bloc_round(RoundStage.ADOPTED)
+LEADER, DEPUTY = build_actor(Role.BLOC_LEADER), build_actor(Role.BLOC_DEPUTY)
+OFFICER, OTHER_OFFICER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
+SCORING, ADOPTED = build_round(RoundStage.SCORING), build_round(RoundStage.ADOPTED)
 
 
 def test_opening_a_year_needs_a_deadline_ahead():
-    opened = done(bloc_round(), of_round.OpenRound(LEADER))
+    opened = apply_request(build_round(), of_round.OpenRound(LEADER))
     assert (opened.state.stage, opened.state.revision) == (RoundStage.SCORING, 1)
     assert opened.entry.facts == {"scores_due_at": (NOW + 5 * DAY).isoformat()}
     with pytest.raises(errors.DeadlineInPast):
-        done(replace(bloc_round(), scores_due_at=NOW), of_round.OpenRound(LEADER))
+        apply_request(replace(build_round(), scores_due_at=NOW), of_round.OpenRound(LEADER))
 
 
 def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = UNIT) -> BlocRound:
-    return done(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
+    return apply_request(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
 
 
 SCORED = self_score(SCORING, "98.5")
@@ -66,11 +66,11 @@ def test_a_unit_scores_itself_and_nobody_else():
     with pytest.raises(errors.ScoreOutOfRange):
         self_score(SCORING, "100.5")
     with pytest.raises(errors.NotAMember):
-        self_score(SCORING, "98", someone(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
+        self_score(SCORING, "98", build_actor(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
 
 
 def check(case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT) -> Step[BlocRound]:
-    return done(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
+    return apply_request(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
 
 
 def test_another_unit_checks_a_score_and_explains_a_difference():
@@ -85,7 +85,7 @@ def test_another_unit_checks_a_score_and_explains_a_difference():
 def test_nobody_checks_their_own_score():
     with pytest.raises(errors.OwnScore):
         check(SCORED, "98.5", UNIT, OFFICER)
-    leader_scored = self_score(SCORING, "96", someone(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
+    leader_scored = self_score(SCORING, "96", build_actor(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
     with pytest.raises(errors.OwnScore):
         check(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
 
@@ -104,13 +104,13 @@ def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, 
 
 def test_a_checker_speaks_for_a_member_unit_of_their_own():
     with pytest.raises(errors.NotAuthorised):
-        check(SCORED, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
+        check(SCORED, "98.5", OTHER_UNIT, build_actor(Role.UNIT_OFFICER, DEPUTY_UNIT))
     with pytest.raises(errors.NotAMember):
-        check(SCORED, "98.5", "elsewhere", someone(Role.UNIT_OFFICER, "elsewhere"))
+        check(SCORED, "98.5", "elsewhere", build_actor(Role.UNIT_OFFICER, "elsewhere"))
 
 
 def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
-    return done(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
+    return apply_request(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
 
 
 def test_the_unit_that_the_leader_assigns_checks_and_no_other():
@@ -164,44 +164,46 @@ def finals(*scores: str) -> tuple[FinalScore, ...]:
 def test_adoption_waits_for_every_unit_until_the_deadline():
     adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
     with pytest.raises(errors.ScoreMissing) as missing:
-        done(SCORING, adopt)
+        apply_request(SCORING, adopt)
     assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}", "unit_ids": OTHER_UNIT}
-    adopted = done(SCORING, adopt, at=SCORING.scores_due_at)
+    adopted = apply_request(SCORING, adopt, at=SCORING.scores_due_at)
     assert adopted.state.stage is RoundStage.ADOPTED
     assert adopted.state.line(OTHER_UNIT).final_score is None
 
 
 def test_the_audit_log_records_each_adopted_score_and_the_reason_of_a_change():
-    step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
+    step = apply_request(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
     assert step.entry.facts[UNIT] == "97"
     assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
 
 
-RANKED = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))
+RANKED = build_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))
 
 
 def test_for_the_flag_only_the_top_scorer_may_stand():
-    assert year.may_unit_be_candidate(RANKED, FLAG, UNIT, rulebook())
-    assert not year.may_unit_be_candidate(RANKED, FLAG, OTHER_UNIT, rulebook())
-    assert year.may_unit_be_candidate(RANKED, MERIT, OTHER_UNIT, rulebook())
+    assert year.may_unit_be_candidate(RANKED, FLAG, UNIT, build_rulebook())
+    assert not year.may_unit_be_candidate(RANKED, FLAG, OTHER_UNIT, build_rulebook())
+    assert year.may_unit_be_candidate(RANKED, MERIT, OTHER_UNIT, build_rulebook())
 
 
 def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
-    found = [round_ballot.find_ballot_exclusion_reason(RANKED, one, rulebook()) for one in (merit, flag, returned)]
+    found = [
+        round_ballot.find_ballot_exclusion_reason(RANKED, one, build_rulebook()) for one in (merit, flag, returned)
+    ]
     assert found == [None, SlateExclusion.NOT_TOP_SCORER, SlateExclusion.NOT_BEFORE_BLOC]
-    ballot, needed = round_ballot.preview_bloc_ballot(RANKED, (merit, flag, returned), rulebook(), NOW)
+    ballot, needed = round_ballot.preview_bloc_ballot(RANKED, (merit, flag, returned), build_rulebook(), NOW)
     assert [one.award_id for one in ballot.slate] == [MERIT]
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
 
 
 def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
     with pytest.raises(errors.NoCandidates):
-        done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
+        apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
     with pytest.raises(errors.DeadlineInPast):
-        done(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
-    opened = done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+        apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
+    opened = apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (opened.stage, opened.ballot_id) == (RoundStage.BALLOTING, "2023.vhxh.b1")
 
 
@@ -213,45 +215,45 @@ extensions = pytest.mark.parametrize(
 @extensions
 def test_an_extension_ends_later_than_before_and_in_the_future(stage, extend):
     due = NOW + 5 * DAY
-    case = replace(bloc_round(stage), ballot_closes_at=due)
-    assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {"until": (due + DAY).isoformat()}
+    case = replace(build_round(stage), ballot_closes_at=due)
+    assert apply_request(case, extend(LEADER, due + DAY, "snow")).entry.facts == {"until": (due + DAY).isoformat()}
     with pytest.raises(errors.DeadlineNotLater):
-        done(case, extend(LEADER, due, "snow"))
+        apply_request(case, extend(LEADER, due, "snow"))
     overdue = replace(case, scores_due_at=NOW - 2 * DAY, ballot_closes_at=NOW - 2 * DAY)
     with pytest.raises(errors.DeadlineInPast):
-        done(overdue, extend(LEADER, NOW - DAY, "snow"))
+        apply_request(overdue, extend(LEADER, NOW - DAY, "snow"))
 
 
 @extensions
 def test_an_extension_keeps_the_time_since_when_the_stage_lasts(stage, extend):
-    case = replace(bloc_round(stage), ballot_closes_at=NOW + DAY)
-    after = done(case, extend(LEADER, NOW + 9 * DAY, "snow")).state
+    case = replace(build_round(stage), ballot_closes_at=NOW + DAY)
+    after = apply_request(case, extend(LEADER, NOW + 9 * DAY, "snow")).state
     assert (after.stage, after.stage_since) == (stage, case.stage_since)
 
 
 def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
-    case = replace(bloc_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
+    case = replace(build_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
     missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
-    back = year.record_ballot_tally(case, missed, act(SYSTEM_ACTOR, "2 of 3 papers needed")).state
+    back = year.record_ballot_tally(case, missed, build_act(SYSTEM_ACTOR, "2 of 3 papers needed")).state
     assert back.stage is RoundStage.ADOPTED
-    again = done(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    again = apply_request(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
 
 
 def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
-    case = bloc_round(RoundStage.BALLOTING)
-    counted = year.record_ballot_tally(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(SYSTEM_ACTOR)).state
+    case = build_round(RoundStage.BALLOTING)
+    counted = year.record_ballot_tally(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), build_act(SYSTEM_ACTOR)).state
     assert counted.stage is RoundStage.COUNTED
-    minutes = (paper("selection_minutes"),)
-    reported = done(counted, of_round.ReportRound(LEADER, minutes))
+    minutes = (build_document("selection_minutes"),)
+    reported = apply_request(counted, of_round.ReportRound(LEADER, minutes))
     assert (reported.state.is_closed, reported.state.minutes) == (True, minutes)
     assert reported.entry.attachments == minutes
 
 
 def test_a_bloc_that_puts_nobody_forward_says_why():
     with pytest.raises(errors.ReasonMissing):
-        done(ADOPTED, of_round.ReportRound(LEADER))
-    step = done(ADOPTED, of_round.ReportRound(LEADER, remark="nobody proposed"))
+        apply_request(ADOPTED, of_round.ReportRound(LEADER))
+    step = apply_request(ADOPTED, of_round.ReportRound(LEADER, remark="nobody proposed"))
     assert step.state.stage is RoundStage.REPORTED
     assert step.entry.tag == "bloc:round:reported_without_ballot"
 
@@ -259,12 +261,12 @@ def test_a_bloc_that_puts_nobody_forward_says_why():
 @pytest.mark.parametrize("stage", RoundStage)
 def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
     if stage in {RoundStage.SCORING, RoundStage.ADOPTED}:
-        check_may_propose(bloc_round(stage), UNIT)
+        check_may_propose(build_round(stage), UNIT)
         with pytest.raises(errors.NotAMember):
-            check_may_propose(bloc_round(stage), "elsewhere")
+            check_may_propose(build_round(stage), "elsewhere")
     else:
         with pytest.raises(errors.WrongStage):
-            check_may_propose(bloc_round(stage), UNIT)
+            check_may_propose(build_round(stage), UNIT)
 
 
 def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
@@ -276,4 +278,4 @@ def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
         RoundStage.COUNTED: ["report_round"],
         RoundStage.REPORTED: [],
     }.items():
-        assert [task.act for task in year.list_open_tasks(bloc_round(stage))] == acts
+        assert [task.act for task in year.list_open_tasks(build_round(stage))] == acts

@@ -29,23 +29,23 @@ from tests.domain.cases import (
     NOW,
     OTHER_UNIT,
     UNIT,
-    act,
+    apply_request,
     award_rule,
-    bloc_round,
-    done,
-    nomination,
-    paper,
-    rulebook,
-    someone,
+    build_act,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_round,
+    build_rulebook,
 )
 
 S, R = NominationStage, RoundStage
-LEADER, OFFICE = someone(Role.BLOC_LEADER), someone(Role.STANDING_OFFICER)
-BOOK = rulebook(award_rule(FLAG, bloc=replace(award_rule(FLAG).bloc_ballot, quota=1)))
+LEADER, OFFICE = build_actor(Role.BLOC_LEADER), build_actor(Role.STANDING_OFFICER)
+BOOK = build_rulebook(award_rule(FLAG, bloc=replace(award_rule(FLAG).bloc_ballot, quota=1)))
 
 
 def of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
-    return replace(nomination(stage), id=f"n-{unit}", unit_id=unit, unit_name=unit, award_id=FLAG)
+    return replace(build_nomination(stage), id=f"n-{unit}", unit_id=unit, unit_name=unit, award_id=FLAG)
 
 
 def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
@@ -53,11 +53,11 @@ def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRou
     box = round_ballot.build_bloc_ballot(round_, BOOK)
     paper = {one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES for one in box.slate}
     tally = tally_ballot(box, [paper] * papers)
-    return year.record_ballot_tally(round_, tally, act(SYSTEM_ACTOR, "too few")).state
+    return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few")).state
 
 
 def opened(round_: BlocRound, *cases: Nomination) -> BlocRound:
-    return done(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), BOOK).state
+    return apply_request(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), BOOK).state
 
 
 def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nomination:
@@ -70,14 +70,14 @@ def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nominati
 
 def _heed(case: Nomination, body: ListAct) -> Nomination:
     try:
-        return record_act_from_other_case(case, body, act(SYSTEM_ACTOR, body.reason), BOOK).state
+        return record_act_from_other_case(case, body, build_act(SYSTEM_ACTOR, body.reason), BOOK).state
     except WrongStage:
         return case
 
 
 def upheld(case: Nomination) -> Nomination:
-    made = done(case, Complain(someone(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
-    return done(made, AnswerComplaint(OFFICE, True, "so it was")).state
+    made = apply_request(case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
+    return apply_request(made, AnswerComplaint(OFFICE, True, "so it was")).state
 
 
 BACK = upheld(of(UNIT, S.NOT_ACCLAIMED))
@@ -87,8 +87,8 @@ BACK = upheld(of(UNIT, S.NOT_ACCLAIMED))
 @pytest.fixture
 def reported() -> BlocRound:
     """One unit has the flag's only place, the other too few votes; the bloc has said so."""
-    voted = counted(opened(bloc_round(R.ADOPTED), of(UNIT), of(OTHER_UNIT)), against=f"n-{UNIT}")
-    return done(voted, ReportRound(LEADER, (paper("selection_minutes"),)), BOOK).state
+    voted = counted(opened(build_round(R.ADOPTED), of(UNIT), of(OTHER_UNIT)), against=f"n-{UNIT}")
+    return apply_request(voted, ReportRound(LEADER, (build_document("selection_minutes"),)), BOOK).state
 
 
 def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
@@ -115,8 +115,8 @@ def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported)
     assert [line.yes for line in minutes.lines] == [4, 4]
     acclaimed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
     assert acclaimed.stage is S.ACCLAIMED
-    more = ReportRound(LEADER, (paper("selection_minutes", "b"),))
-    closed = done(voted, more, BOOK).state
+    more = ReportRound(LEADER, (build_document("selection_minutes", "b"),))
+    closed = apply_request(voted, more, BOOK).state
     assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
     gone_up = apply_signals(acclaimed, outcomes.list_acts_on_report(closed, (acclaimed,)))
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
@@ -155,13 +155,13 @@ def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
 
 
 def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
-    silent = done(bloc_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
+    silent = apply_request(build_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
     again = opened(silent, BACK)
     assert (again.second, len(again.slate)) == (None, 1)
     assert counted(again, papers=1).stage is R.ADOPTED
 
 
 def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
-    held = done(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    held = apply_request(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     (task,) = list_open_tasks(held)
     assert task.act == "close_hold"

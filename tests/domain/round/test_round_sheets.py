@@ -13,30 +13,41 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, OnSheets, ScoredStep, SubmitSelfSheet
-from tests.domain.cases import DAY, DEPUTY_UNIT, LEADER_UNIT, NOW, OTHER_UNIT, UNIT, bloc_round, done, rulebook, someone
+from tests.domain.cases import (
+    DAY,
+    DEPUTY_UNIT,
+    LEADER_UNIT,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    apply_request,
+    build_actor,
+    build_round,
+    build_rulebook,
+)
 from tests.domain.score_tables import FULL, TABLE, sheet
 from tests.support.acting import act_of, adopting
 
-LEADER = someone(Role.BLOC_LEADER)
-OFFICER, OTHER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, OTHER_UNIT)
-BARE = bloc_round(RoundStage.SCORING)
-WITH_TABLE = done(BARE, adopting(LEADER, TABLE)).state
+LEADER = build_actor(Role.BLOC_LEADER)
+OFFICER, OTHER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
+BARE = build_round(RoundStage.SCORING)
+WITH_TABLE = apply_request(BARE, adopting(LEADER, TABLE)).state
 LOWER = FULL | {"I.1": "58.5"}
 WHY = {"I.1": "Hai chỉ tiêu chưa đạt"}
 
 
-def filled(round_: BlocRound, sheets: OnSheets, at: datetime = NOW) -> ScoredStep:
+def apply_sheet_request(round_: BlocRound, sheets: OnSheets, at: datetime = NOW) -> ScoredStep:
     """What an act with sheets comes to; the step brings them."""
-    return sheets.validate_and_apply(round_, act_of(sheets, at), rulebook())
+    return sheets.validate_and_apply(round_, act_of(sheets, at), build_rulebook())
 
 
 def self_scored(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
-    return filled(round_, SubmitSelfSheet(OFFICER, UNIT, 1, sheet(points)))
+    return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, 1, sheet(points)))
 
 
 def checked(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> ScoredStep:
     lines = sheet(points, why)
-    return filled(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
+    return apply_sheet_request(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
 
 
 SCORED = self_scored().state
@@ -44,7 +55,7 @@ CHECKED = checked(SCORED, LOWER, WHY).state
 
 
 def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
-    first = done(BARE, adopting(LEADER, replace(TABLE, version=7)))
+    first = apply_request(BARE, adopting(LEADER, replace(TABLE, version=7)))
     assert first.state.table == TABLE
     assert first.entry.tag == "bloc:score_table:adopted"
     assert first.entry.facts == {
@@ -53,20 +64,20 @@ def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
         "table_sha256": TABLE.sha256,
         "scores_voided": "0",
     }
-    again = done(first.state, adopting(LEADER, TABLE)).state
+    again = apply_request(first.state, adopting(LEADER, TABLE)).state
     assert again.table == replace(TABLE, version=2)
 
 
 def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
     short = replace(TABLE, criteria=TABLE.criteria[1:])
     with pytest.raises(errors.TableSumWrong):
-        done(BARE, adopting(LEADER, short))
+        apply_request(BARE, adopting(LEADER, short))
 
 
 def test_another_table_voids_the_scores_given_so_far_and_says_why():
     with pytest.raises(errors.ReasonMissing):
-        done(SCORED, adopting(LEADER, TABLE, "  "))
-    again = done(SCORED, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
+        apply_request(SCORED, adopting(LEADER, TABLE, "  "))
+    again = apply_request(SCORED, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
     assert again.entry.facts["scores_voided"] == "1"
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
@@ -74,18 +85,18 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why():
 
 def test_one_score_in_all_is_refused_once_there_is_a_table():
     with pytest.raises(errors.ScoredByTable):
-        done(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
+        apply_request(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
     with pytest.raises(errors.ScoredByTable):
-        done(SCORED, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
+        apply_request(SCORED, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
     with pytest.raises(errors.ScoredByTable):
-        done(SCORED, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
+        apply_request(SCORED, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
 
 
 def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
         self_scored(BARE)
     with pytest.raises(errors.OtherTable) as other:
-        filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 
 
@@ -98,9 +109,9 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
     assert (stored.kind, stored.by_unit_id, stored.table_version) == (SheetKind.SELF, UNIT, 1)
     assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": stored.sha256}
     with pytest.raises(errors.NotAuthorised):
-        filled(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
     with pytest.raises(errors.NotAuthorised):
-        filled(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
 
 
 def test_a_self_sheet_needs_every_criterion_and_its_evidence():
@@ -108,7 +119,7 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence():
         self_scored(points={"I.1": "60", "I.2": "20"})
     bare = tuple(replace(line, evidence=()) for line in sheet())
     with pytest.raises(errors.EvidenceMissing):
-        filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
 
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
@@ -138,22 +149,24 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
     with pytest.raises(errors.ScoreMissing):
         checked(WITH_TABLE, FULL, {})
     with pytest.raises(errors.OwnScore):
-        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
     with pytest.raises(errors.NotAuthorised):
-        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
 
 
 @pytest.mark.parametrize(
-    ("actor", "foreign"), [(LEADER, DEPUTY_UNIT), (someone(Role.BLOC_DEPUTY), LEADER_UNIT)], ids=["leader", "deputy"]
+    ("actor", "foreign"),
+    [(LEADER, DEPUTY_UNIT), (build_actor(Role.BLOC_DEPUTY), LEADER_UNIT)],
+    ids=["leader", "deputy"],
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
-        filled(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
 
 
 def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
     """The conference adopts the sheets, once the time for scores is over."""
-    return filled(round_, AdoptSheets(LEADER, 1, finals), at)
+    return apply_sheet_request(round_, AdoptSheets(LEADER, 1, finals), at)
 
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():

@@ -19,10 +19,10 @@ from suyton.domain.round.score_table import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
-from tests.domain.cases import FLAG, bloc_round, rulebook
+from tests.domain.cases import FLAG, build_round, build_rulebook
 from tests.domain.score_tables import TABLE, completed, total_of
 
-SHARED = rulebook()
+SHARED = build_rulebook()
 BONUS = replace(SHARED, equal_scores=EqualScores.BONUS)
 GROUP_II = replace(SHARED, equal_scores=EqualScores.GROUP, equal_scores_group="II")
 PLAIN = {"I.1": "58", "I.2": "20", "II.1": "17"}
@@ -76,7 +76,7 @@ def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     assert list_top_scoring_units(parted) == {"b"}
     assert group_units_by_rank(shared) == (("a", "b"), ("c",))
     assert group_units_by_rank(parted) == (("b",), ("a",), ("c",))
-    round_ = replace(bloc_round(), scores=tuple(parted))
+    round_ = replace(build_round(), scores=tuple(parted))
     assert [unit for unit in ("a", "b", "d") if may_unit_be_candidate(round_, FLAG, unit, BONUS)] == ["b"]
 
 

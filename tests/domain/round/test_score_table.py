@@ -153,7 +153,7 @@ def tables() -> st.SearchStrategy[ScoreTable]:
 
 
 @st.composite
-def filled(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
+def draw_table_and_sheet(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
     table = draw(tables())
     lines = tuple(
         SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals))) for one in table.criteria
@@ -161,7 +161,7 @@ def filled(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
     return table, lines
 
 
-@given(filled())
+@given(draw_table_and_sheet())
 def test_the_total_is_the_sum_by_kind(drawn):
     table, lines = drawn
     kind_of = {one.code: one.kind for one in table.criteria}
@@ -175,7 +175,7 @@ def test_the_total_is_the_sum_by_kind(drawn):
     assert found <= table.total_maximum
 
 
-@given(filled(), st.randoms())
+@given(draw_table_and_sheet(), st.randoms())
 def test_the_order_in_which_lines_are_sent_changes_nothing(drawn, random):
     table, lines = drawn
     shuffled = list(lines)

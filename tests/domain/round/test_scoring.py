@@ -42,7 +42,7 @@ def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, sam
 
 
 def test_another_self_score_voids_the_check_of_the_old_one():
-    scored = cases.bloc_round(scores=(line("a", self_score="95"), line("b")))
+    scored = cases.build_round(scores=(line("a", self_score="95"), line("b")))
     late = scores.build_total_only_sheet("a", Decimal(94), "late report")
     checked = scores.apply_cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
     assert (checked.line("a").latest, checked.line("a").cross_reason) == (94, "late report")

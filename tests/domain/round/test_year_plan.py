@@ -10,39 +10,39 @@ from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
 from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.rules.terms import Citation, Limit, YearPlan
-from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, bloc_round, done, rulebook, someone
+from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, build_actor, build_round, build_rulebook
 
 FEBRUARY, AUGUST = (datetime(2023, month, 6, 2, tzinfo=UTC) for month in (2, 8))
-LEADER = someone(Role.BLOC_LEADER, since=FEBRUARY)
-OFFICER = someone(Role.UNIT_OFFICER, since=FEBRUARY)
+LEADER = build_actor(Role.BLOC_LEADER, since=FEBRUARY)
+OFFICER = build_actor(Role.UNIT_OFFICER, since=FEBRUARY)
 LIMIT = Limit(10, Citation("Kế hoạch", confirmed=False))
-RULES = replace(rulebook(), limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT})
+RULES = replace(build_rulebook(), limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT})
 
 
 def launched(at: datetime = FEBRUARY) -> BlocRound:
-    return done(bloc_round(), LaunchYear(LEADER, "Kế hoạch"), RULES, at).state
+    return apply_request(build_round(), LaunchYear(LEADER, "Kế hoạch"), RULES, at).state
 
 
 def test_a_province_may_want_a_plan_before_the_scores():
-    needing = replace(rulebook(), year_plan=YearPlan.NEEDED)
+    needing = replace(build_rulebook(), year_plan=YearPlan.NEEDED)
     with pytest.raises(PlanNeeded):
-        done(bloc_round(), OpenRound(LEADER), needing)
+        apply_request(build_round(), OpenRound(LEADER), needing)
 
 
 def test_a_unit_registers_for_itself_what_the_province_gives():
     aims = Register(OFFICER, UNIT, (MERIT, MERIT), "100%")
-    registered = done(launched(), aims, RULES, FEBRUARY).state.line(UNIT).registration
+    registered = apply_request(launched(), aims, RULES, FEBRUARY).state.line(UNIT).registration
     assert registered is not None
     assert registered.award_ids == (MERIT,)
     with pytest.raises(NotAuthorised):
-        done(launched(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
+        apply_request(launched(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
     with pytest.raises(AwardUnknown):
-        done(launched(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
+        apply_request(launched(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
 
 
 def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():
     registering = [("register", unit) for unit in UNITS]
-    reviewed = done(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
+    reviewed = apply_request(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
     for case, leaders in ((launched(), "review_year"), (launched(AUGUST), "open_scoring"), (reviewed, "open_scoring")):
         awaited = [(task.act, task.scope_id) for task in list_open_tasks(case)]
         assert awaited == [*registering, (leaders, "vhxh/2023")]

@@ -23,25 +23,25 @@ from tests.domain.cases import (
     NOW,
     OTHER_UNIT,
     UNIT,
-    act,
+    apply_request,
     award_rule,
     ballot,
-    ballot_rule,
-    bloc_round,
+    build_act,
+    build_actor,
+    build_ballot_rule,
+    build_nomination,
+    build_round,
+    build_rulebook,
     candidate,
-    done,
     line,
-    nomination,
     proposed,
-    rulebook,
     sitting,
-    someone,
     tally_of,
 )
 
 SEATS = tuple(Seat(f"uv-{place}", f"Member {place}", "member", on_committee=place <= 2) for place in (1, 2, 3))
 WHOLE = Council("c", "Council", "bac-kan", "1/QĐ", SEATS)
-LEADER = someone(Role.BLOC_LEADER)
+LEADER = build_actor(Role.BLOC_LEADER)
 
 
 def test_n_is_the_number_of_the_body_that_sits():
@@ -52,12 +52,12 @@ def test_n_is_the_number_of_the_body_that_sits():
 def test_a_body_in_which_nobody_sits_cannot_be_called():
     empty = replace(sitting(), seats=(), body=Station.STANDING_COMMITTEE)
     with pytest.raises(NoSeats):
-        done(empty, Convene(someone(Role.COUNCIL_SECRETARY)))
+        apply_request(empty, Convene(build_actor(Role.COUNCIL_SECRETARY)))
 
 
 def test_the_audit_log_records_which_body_was_called():
     called = replace(sitting(), body=Station.STANDING_COMMITTEE)
-    step = done(called, Convene(someone(Role.COUNCIL_SECRETARY)))
+    step = apply_request(called, Convene(build_actor(Role.COUNCIL_SECRETARY)))
     assert step.state.stage is SittingStage.CONVENED
     assert step.entry.facts["body"] == "standing_committee"
 
@@ -73,7 +73,7 @@ def test_the_audit_log_records_which_body_was_called():
 )
 def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
-    case = replace(nomination(NominationStage.AWAITING_COUNCIL), route=route)
+    case = replace(build_nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
         decision.check_all_routed_to_review_body([case], sits)
     else:
@@ -86,7 +86,7 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
 
 def voted(yes: int, cast: int) -> Tally:
     """Four units vote on the flag of one candidate: quorum 3, threshold 4/5, so all four."""
-    rules = {FLAG: ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
+    rules = {FLAG: build_ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
     return tally_of(ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
 
 
@@ -104,26 +104,26 @@ def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
     """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
     tally = voted(yes, cast)
     assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
-    after = year.record_ballot_tally(bloc_round(RoundStage.BALLOTING), tally, act(SYSTEM_ACTOR, "Đã kiểm")).state
+    after = year.record_ballot_tally(build_round(RoundStage.BALLOTING), tally, build_act(SYSTEM_ACTOR, "Đã kiểm")).state
     assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
 
 
 def test_nobody_stands_in_for_a_top_scorer_who_lost():
-    scored = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
-    rules = rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
+    scored = build_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
+    rules = build_rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
     assert year.may_unit_be_candidate(scored, FLAG, UNIT, rules)
     assert not year.may_unit_be_candidate(scored, FLAG, OTHER_UNIT, rules)
 
 
 def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
-    round_ = bloc_round(RoundStage.ADOPTED)
+    round_ = build_round(RoundStage.ADOPTED)
     for number in (1, 2):
         opening = OpenBallot(LEADER, NOW + DAY, nominations=proposed())
-        round_ = done(round_, opening).state
+        round_ = apply_request(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
-        round_ = year.record_ballot_tally(round_, voted(2, 2), act(SYSTEM_ACTOR, "Không đủ")).state
+        round_ = year.record_ballot_tally(round_, voted(2, 2), build_act(SYSTEM_ACTOR, "Không đủ")).state
         assert round_.stage is RoundStage.ADOPTED
     with pytest.raises(ReasonMissing) as refusal:
-        done(round_, ReportRound(LEADER))
+        apply_request(round_, ReportRound(LEADER))
     assert refusal.value.facts["act"] == RoundAct.REPORT.value
-    assert done(round_, ReportRound(LEADER, remark="Hai lần không đủ")).state.is_closed
+    assert apply_request(round_, ReportRound(LEADER, remark="Hai lần không đủ")).state.is_closed

@@ -6,7 +6,7 @@ from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, buil
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
-from tests.domain.cases import DAY, NOW, bloc_round, done, proposed
+from tests.domain.cases import DAY, NOW, apply_request, build_round, proposed
 from tests.domain.round.test_bloc_round import LEADER
 from tests.domain.sitting.test_sitting import RULES
 from tests.domain.sitting_cases import CONVENED, SECRETARY, members
@@ -34,12 +34,12 @@ def test_the_audit_log_records_what_was_entered_and_nothing_else():
 
 
 def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
-    adopted = bloc_round(RoundStage.ADOPTED)
+    adopted = build_round(RoundStage.ADOPTED)
     request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
-    step = done(adopted, request)
+    step = apply_request(adopted, request)
     assert step.state.meeting == MET
     assert step.entry.facts["tellers"] == "Nguyễn Văn Đếm, Trần Thị Ghi"
-    silent = done(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed()))
+    silent = apply_request(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed()))
     assert silent.state.meeting is None
     assert not {"place", "tellers"} & set(silent.entry.facts)
 
@@ -48,6 +48,6 @@ def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
 def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
     present, until = members(there), NOW + 2 * DAY
     presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
-    step = done(CONVENED, presence, RULES)
+    step = apply_request(CONVENED, presence, RULES)
     assert step.state.meeting == kept
     assert ("place" in step.entry.facts) is (kept is not None)

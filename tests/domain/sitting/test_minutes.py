@@ -22,15 +22,15 @@ from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     FLAG,
     NOW,
-    act,
+    apply_request,
     award_rule,
     ballot,
-    ballot_rule,
-    bloc_round,
-    done,
-    rulebook,
+    build_act,
+    build_actor,
+    build_ballot_rule,
+    build_round,
+    build_rulebook,
     sitting,
-    someone,
 )
 
 CHOICES = st.sampled_from(list(Choice))
@@ -57,12 +57,12 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
     box = ballot(
         case.agenda,
         electorate=case.members,
-        rules={FLAG: ballot_rule()},
+        rules={FLAG: build_ballot_rule()},
         voter_role=Role.COUNCIL_MEMBER,
         roll=case.roll,
     )
     tally = tally_ballot(box, [*votes, *(opinion.choices for opinion in written)])
-    return council.record_sitting_tally(case, tally, act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(case, tally, build_act(SYSTEM_ACTOR)).state
 
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
@@ -109,12 +109,12 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     lines = tuple(
         TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN) for item in case.agenda
     )
-    tied = council.record_sitting_tally(case, Tally("b", 15, 9, 10, True, lines), act(SYSTEM_ACTOR)).state
-    rules = rulebook(replace(rulebook().award(FLAG), council_ballot=ballot_rule(quota=1)))
-    who = someone(Role.COUNCIL_MEMBER, account_id="chair-1")
+    tied = council.record_sitting_tally(case, Tally("b", 15, 9, 10, True, lines), build_act(SYSTEM_ACTOR)).state
+    rules = build_rulebook(replace(build_rulebook().award(FLAG), council_ballot=build_ballot_rule(quota=1)))
+    who = build_actor(Role.COUNCIL_MEMBER, account_id="chair-1")
     first = case.agenda[0].nomination_id
     broken = BreakTie(who, (first,), "leads the movement")
-    minutes = build_sitting_minutes(done(tied, broken, rules).state)
+    minutes = build_sitting_minutes(apply_request(tied, broken, rules).state)
     assert minutes.ties == tuple(item.nomination_id for item in case.agenda)
     assert minutes.tie_break is not None
     assert (minutes.tie_break.name, minutes.tie_break.reason) == ("The chair", "leads the movement")
@@ -122,16 +122,16 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
 
 def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
     case = held(12, [Choice.YES], [Choice.YES] * 12)
-    assert count_electorate(case, rulebook()) == 15
-    left_out = replace(rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
+    assert count_electorate(case, build_rulebook()) == 15
+    left_out = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert count_electorate(case, left_out) == 13
 
 
 def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
-    assert build_round_minutes(bloc_round(RoundStage.BALLOTING), rulebook()) is None
+    assert build_round_minutes(build_round(RoundStage.BALLOTING), build_rulebook()) is None
     line = TallyLine("n", "Unit", FLAG, 2, 1, 0, 2, LineResult.CARRIED)
-    counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
-    minutes = build_round_minutes(counted, rulebook())
+    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
+    minutes = build_round_minutes(counted, build_rulebook())
     assert minutes is not None
     assert (minutes.issued, minutes.returned, minutes.not_returned) == (4, 3, 1)
     assert (minutes.lines[0].valid, minutes.lines[0].hundredths) == (3, 5000)
@@ -139,8 +139,8 @@ def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
 
 def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
-    counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
-    minutes = build_round_minutes(counted, rulebook())
+    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
+    minutes = build_round_minutes(counted, build_rulebook())
     assert minutes is not None
     (one,) = minutes.lines
     assert (one.returned, one.valid, one.silent, one.not_returned) == (4, 4, 1, 0)
@@ -149,8 +149,8 @@ def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
 @pytest.mark.parametrize(("recusal", "share"), [(Recusal.STAYS, (4, 7500)), (Recusal.DROPS, (3, 10000))])
 def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
-    counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
-    rules = rulebook(award_rule(FLAG, bloc=replace(ballot_rule(), recusal=recusal)))
+    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
+    rules = build_rulebook(award_rule(FLAG, bloc=replace(build_ballot_rule(), recusal=recusal)))
     (one,) = build_round_minutes(counted, rules).lines
     assert (one.of, one.hundredths) == share
 

@@ -22,7 +22,7 @@ from suyton.domain.sitting.requests import (
 )
 from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Aside, Sitting, StandIn
-from tests.domain.cases import NOW, act, done, member, paper, rulebook
+from tests.domain.cases import NOW, apply_request, build_act, build_document, build_rulebook, member
 from tests.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, members
 
 BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
@@ -31,20 +31,20 @@ M12, M13, M14, M15 = members(15)[11:]
 
 
 def vote_on(case: Sitting, item: str) -> Sitting:
-    case = done(case, OpenItem(SECRETARY, item)).state
-    return items.close_item_vote(case, case.ballot_id, act(SYSTEM_ACTOR)).state
+    case = apply_request(case, OpenItem(SECRETARY, item)).state
+    return items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
 def attend(case: Sitting, *present: str) -> Sitting:
-    return done(case, CorrectPresence(SECRETARY, present)).state
+    return apply_request(case, CorrectPresence(SECRETARY, present)).state
 
 
 def answer(case: Sitting, number: int, choice: Choice = Choice.YES) -> Sitting:
-    return done(case, GiveOpinion(member(number), dict.fromkeys(EVERY_YES, choice))).state
+    return apply_request(case, GiveOpinion(member(number), dict.fromkeys(EVERY_YES, choice))).state
 
 
 def entry(member_id: str, scan: str = "a") -> RecordOpinion:
-    return RecordOpinion(SECRETARY, member_id, EVERY_YES, paper("written_opinion", scan))
+    return RecordOpinion(SECRETARY, member_id, EVERY_YES, build_document("written_opinion", scan))
 
 
 def unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
@@ -65,7 +65,7 @@ def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
     assert unanswered_by_member(case) == {}
     assert vote_entitlement.list_accounts_with_opinion(case, FIRST) == (M13, M14, M15)
     assert vote_entitlement.list_accounts_with_opinion(case, SECOND) == (M12, M15)
-    ballot = build_item_ballot(case, case.item_votes[0], rulebook())
+    ballot = build_item_ballot(case, case.item_votes[0], build_rulebook())
     assert tuple(one.id for one in ballot.roll) == members(12)
 
 
@@ -75,7 +75,7 @@ def test_who_voted_on_every_item_and_leaves_is_not_asked():
     with pytest.raises(errors.AlreadyVoted):
         answer(case, 12)
     with pytest.raises(errors.AlreadyVoted):
-        done(case, entry(M12))
+        apply_request(case, entry(M12))
 
 
 def test_who_left_before_casting_a_paper_is_asked_about_that_item():
@@ -103,7 +103,7 @@ def test_the_paper_of_a_stand_in_is_the_members_voice():
 
 
 def test_who_has_a_paper_in_a_box_is_never_left_out_of_the_electorate():
-    rules = replace(rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
+    rules = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert vote_entitlement.count_electorate(attend(vote_on(BY_ITEM, FIRST), *members(11)), rules) == 12
 
 
@@ -115,7 +115,7 @@ def test_a_vote_stored_without_its_roll_gets_it_before_the_attendance_changes():
 
 def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_counts_each_once():
     correction = CorrectPresence(SECRETARY, (*members(11), M13), asks_absent_only=True)
-    case = done(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
+    case = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
     assert list(unanswered_by_member(case)) == [M12, M14, M15]
     case = answer(case, 12)
     assert list(unanswered_by_member(case)) == [M14, M15]
@@ -123,42 +123,42 @@ def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_c
 
 
 def notified(before: Sitting, request) -> list[tuple[str, str]]:
-    return [(one.code, one.account_id) for one in build_council_member_notices(before, done(before, request))]
+    return [(one.code, one.account_id) for one in build_council_member_notices(before, apply_request(before, request))]
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
-    entered = done(VOTING, entry(M13)).state
+    entered = apply_request(VOTING, entry(M13)).state
     assert notified(entered, GiveOpinion(member(13), EVERY_YES)) == []
     case = answer(entered, 13, Choice.NO)
     assert [(one.paper, one.agreed) for one in case.opinions] == [(None, frozenset())]
     with pytest.raises(errors.AlreadyVoted):
-        done(case, entry(M13))
+        apply_request(case, entry(M13))
     with pytest.raises(errors.NoOpinionEntered):
-        done(case, RemoveOpinion(SECRETARY, M13, "wrong member"))
+        apply_request(case, RemoveOpinion(SECRETARY, M13, "wrong member"))
 
 
 def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both():
     assert notified(VOTING, entry(M13)) == [("opinion_entered", M13)]
-    one = done(VOTING, entry(M13)).state
-    both = done(one, entry(M14, "b")).state
+    one = apply_request(VOTING, entry(M13)).state
+    both = apply_request(one, entry(M14, "b")).state
     removal = RemoveOpinion(SECRETARY, M13, "wrong member")
     assert notified(both, removal) == [("opinion_removed", M13)]
-    assert list(unanswered_by_member(done(both, removal).state)) == [M13, M15]
+    assert list(unanswered_by_member(apply_request(both, removal).state)) == [M13, M15]
     assert notified(both, TakeBackSittingAct(SECRETARY, before=one)) == [("opinion_removed", M14)]
 
 
 def test_a_member_who_comes_votes_in_place_of_the_entered_opinion():
-    entered = done(VOTING, entry(M13)).state
+    entered = apply_request(VOTING, entry(M13)).state
     assert attend(entered, *members(13)).opinions == ()
     assert notified(entered, CorrectPresence(SECRETARY, members(13))) == [("opinion_removed", M13)]
 
 
 def test_one_scan_does_not_serve_two_members():
-    entered = done(VOTING, entry(M13)).state
+    entered = apply_request(VOTING, entry(M13)).state
     with pytest.raises(errors.ScanOfAnotherMember):
         entry(M14).check_before_accepting(entered, NOW)
     entry(M14, "b").check_before_accepting(entered, NOW)
-    entry(M14).check_before_accepting(done(entered, RemoveOpinion(SECRETARY, M13, "slip")).state, NOW)
+    entry(M14).check_before_accepting(apply_request(entered, RemoveOpinion(SECRETARY, M13, "slip")).state, NOW)
 
 
 def test_the_office_cannot_set_an_item_aside_as_withdrawn():

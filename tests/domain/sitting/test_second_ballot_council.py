@@ -12,11 +12,11 @@ from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
-from tests.domain.cases import DAY, MERIT, NOW, act, award_rule, ballot, done, member, rulebook
+from tests.domain.cases import DAY, MERIT, NOW, apply_request, award_rule, ballot, build_act, build_rulebook, member
 from tests.domain.sitting_cases import SECRETARY, VOTING
 from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, results, rule_of, second_count
 
-COUNCIL_BOOK = rulebook(award_rule(MERIT, council=rule_of(1)))
+COUNCIL_BOOK = build_rulebook(award_rule(MERIT, council=rule_of(1)))
 CHAIR = member(1)
 ABSENT = member(13)
 
@@ -26,12 +26,12 @@ def tied_sitting() -> Sitting:
     first_seat, *others = VOTING.seats
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
-    voting = done(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.record_sitting_tally(voting, first(rule_of(1)), act(SYSTEM_ACTOR)).state
+    voting = apply_request(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
+    return council.record_sitting_tally(voting, first(rule_of(1)), build_act(SYSTEM_ACTOR)).state
 
 
 def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
-    return done(meeting, of_sitting.HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
+    return apply_request(meeting, of_sitting.HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
 
 
 def test_only_whoever_chairs_has_those_tied_voted_on_again():
@@ -42,7 +42,7 @@ def test_only_whoever_chairs_has_those_tied_voted_on_again():
     with pytest.raises(errors.NotInTheChair):
         hold_at(tied, member(2))
     with pytest.raises(errors.SecondBallotDue):
-        done(tied, of_sitting.BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
+        apply_request(tied, of_sitting.BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
     held = hold_at(tied)
     assert (held.stage, held.ballot_id) == (SittingStage.VOTING, f"{tied.id}.again1")
 
@@ -52,22 +52,22 @@ def test_the_absent_are_asked_again_on_those_tied_alone():
     assert (len(held.first_opinions), held.opinions) == (1, ())
     assert "uy-vien-13" in [task.account_id for task in council.list_open_tasks(held)]
     with pytest.raises(errors.PaperForeign):
-        done(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
+        apply_request(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
     answer = {B: Choice.YES, C: Choice.NO}
-    answered = done(held, of_sitting.GiveOpinion(ABSENT, answer), COUNCIL_BOOK).state
+    answered = apply_request(held, of_sitting.GiveOpinion(ABSENT, answer), COUNCIL_BOOK).state
     assert [opinion.choices for opinion in answered.opinions] == [answer]
 
 
 def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
     held = hold_at(tied_sitting())
     with pytest.raises(errors.ItemCounted):
-        done(held, of_sitting.SetAsideItem(SECRETARY, A, Aside.PUT_OFF, "later"))
+        apply_request(held, of_sitting.SetAsideItem(SECRETARY, A, Aside.PUT_OFF, "later"))
 
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_at(tied_sitting())
     tally = second_count(held.second, held.ballot_id, (8, 6))
-    over = council.record_sitting_tally(held, tally, act(SYSTEM_ACTOR)).state
+    over = council.record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
     assert results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
@@ -75,14 +75,14 @@ def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before
 
 @pytest.mark.parametrize("is_opened", [True, False])
 def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
-    held = done(hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
+    held = apply_request(hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
     assert held.state.second
     box = ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = tally_ballot(replace(box, id=held.state.ballot_id), ())
     if is_opened:
-        void = council.record_missed_vote_quorum(held.state, missed, act(SYSTEM_ACTOR, "too few")).state
+        void = council.record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
     else:
-        void = council.void_undecryptable_vote(held.state, act(SYSTEM_ACTOR, "shut")).state
+        void = council.void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
     signals = outcomes.list_acts_on_count(void, first(rule_of(1)))

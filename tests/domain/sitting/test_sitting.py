@@ -23,21 +23,21 @@ from tests.domain.cases import (
     HOUR,
     MERIT,
     NOW,
-    act,
+    apply_request,
     award_rule,
-    ballot_rule,
-    done,
+    build_act,
+    build_actor,
+    build_ballot_rule,
+    build_nomination,
+    build_rulebook,
     member,
-    nomination,
-    rulebook,
     sitting,
-    someone,
 )
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, members
 
-RULES = rulebook(
-    award_rule(FLAG, council=ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
-    award_rule(MERIT, council=ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
+RULES = build_rulebook(
+    award_rule(FLAG, council=build_ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
+    award_rule(MERIT, council=build_ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
 )
 
 
@@ -52,16 +52,16 @@ def test_a_sitting_is_opened_on_its_day_and_not_before():
 
 def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
     request = of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY)
-    return done(case, request, RULES)
+    return apply_request(case, request, RULES)
 
 
 def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
-    entry = done(sitting(), of_sitting.Convene(SECRETARY)).entry
+    entry = apply_request(sitting(), of_sitting.Convene(SECRETARY)).entry
     assert (entry.facts["members"], entry.facts["founding_decision"]) == ("15", "1/QĐ")
     with pytest.raises(errors.NoCandidates):
-        done(replace(sitting(), agenda=()), of_sitting.Convene(SECRETARY))
+        apply_request(replace(sitting(), agenda=()), of_sitting.Convene(SECRETARY))
     with pytest.raises(errors.DeadlineInPast):
-        done(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
+        apply_request(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
 
 
 def test_with_the_quorum_the_vote_opens_for_those_present():
@@ -95,7 +95,7 @@ def test_a_member_written_down_twice_is_there_once():
 
 def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
     def recorded(came: int) -> Step[Sitting]:
-        return done(CONVENED, of_sitting.RecordPresence(SECRETARY, members(came), NOW + DAY), RULES)
+        return apply_request(CONVENED, of_sitting.RecordPresence(SECRETARY, members(came), NOW + DAY), RULES)
 
     assert recorded(12).state.stage is SittingStage.VOTING
     with pytest.raises(errors.NewTimeMissing) as refusal:
@@ -112,20 +112,22 @@ def test_someone_without_a_seat_cannot_be_present():
 def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
     request = of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY)
     with pytest.raises(errors.NotAuthorised):
-        done(CONVENED, request, RULES)
+        apply_request(CONVENED, request, RULES)
 
 
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     empty = CONVENED
     for item in CONVENED.agenda:
-        empty = council.take_withdrawn_item_off_agenda(empty, item.nomination_id, act(SYSTEM_ACTOR, "withdrawn")).state
+        empty = council.take_withdrawn_item_off_agenda(
+            empty, item.nomination_id, build_act(SYSTEM_ACTOR, "withdrawn")
+        ).state
     with pytest.raises(errors.NoCandidates):
         presence(empty, members(15))
-    assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
+    assert apply_request(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
 def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
-    return done(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
+    return apply_request(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
 
 
 def test_an_absent_member_answers_in_writing_once():
@@ -147,9 +149,9 @@ def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion()
 
 
 def test_a_seat_does_not_outlive_the_appointment():
-    left = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
+    left = build_actor(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
     with pytest.raises(errors.NotAuthorised):
-        done(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
+        apply_request(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
 
 
 def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
@@ -162,19 +164,19 @@ def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
 
 def test_an_opinion_at_the_closing_is_too_late():
     with pytest.raises(errors.BallotClosed):
-        done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
+        apply_request(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
 
 
 def test_the_vote_is_kept_open_longer_but_never_shortened():
-    later = done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")).state
+    later = apply_request(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")).state
     assert later.closes_at == NOW + 3 * DAY
     with pytest.raises(errors.DeadlineNotLater):
-        done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
+        apply_request(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
 
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     voted = give_opinion(VOTING, 13, EVERY_YES)
-    step = council.record_sitting_tally(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(SYSTEM_ACTOR))
+    step = council.record_sitting_tally(voted, Tally("s-1.b1", 15, 13, 12, True, ()), build_act(SYSTEM_ACTOR))
     assert step.state.stage is SittingStage.CONCLUDED
     first, second = VOTING.agenda
     assert step.entry.facts == {
@@ -188,16 +190,16 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
 
 
 def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
-    given = done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
+    given = apply_request(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
     assert given.entry.facts == {}
     assert given.entry.reason == ""
 
 
 def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
     with pytest.raises(errors.WrongStage):
-        done(VOTING, of_sitting.Cancel(SECRETARY, "changed our minds"))
+        apply_request(VOTING, of_sitting.Cancel(SECRETARY, "changed our minds"))
     with pytest.raises(errors.WrongStage):
-        done(VOTING, of_sitting.Postpone(SECRETARY, NOW + 9 * DAY, "later"))
+        apply_request(VOTING, of_sitting.Postpone(SECRETARY, NOW + 9 * DAY, "later"))
 
 
 def test_the_secretary_is_awaited_at_the_sitting():
@@ -214,7 +216,7 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = tally_ballot(sitting_ballot.build_council_ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
-    missed = council.record_missed_vote_quorum(voted, tally, act(SYSTEM_ACTOR, "too few")).state
+    missed = council.record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
     reopened = presence(missed, members(13)).state
     assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)
@@ -222,32 +224,32 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
 
 def waiting(name: str) -> Nomination:
     """One that awaits this council, for the flag."""
-    case = replace(nomination(NominationStage.AWAITING_COUNCIL), id=name, unit_name=name)
+    case = replace(build_nomination(NominationStage.AWAITING_COUNCIL), id=name, unit_name=name)
     return replace(case, route=(Station.COUNCIL, Station.DECISION))
 
 
 def test_what_is_added_comes_last_and_no_number_changes():
-    convened = done(sitting(), of_sitting.Convene(SECRETARY)).state
+    convened = apply_request(sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
-    aside = done(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
-    added = done(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
+    aside = apply_request(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
+    added = apply_request(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
     assert [added.numbers[item.nomination_id] for item in added.agenda] == [2, 3]
-    back = done(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
+    back = apply_request(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
     voting = presence(back, members(12)).state
     with pytest.raises(errors.ListVotedOn):
-        done(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
+        apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
 
 
 def test_who_came_late_votes_and_who_answered_stays_away():
     there = members(12)
     voting = presence(CONVENED, there).state
-    late = done(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+    late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]
     assert late.entry.facts["came"] == "Member 13"
     with pytest.raises(errors.QuorumLost):
-        done(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
-    answered = done(voting, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES).state
+        apply_request(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
+    answered = apply_request(voting, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES).state
     with pytest.raises(errors.AlreadyVoted):
-        done(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+        apply_request(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)

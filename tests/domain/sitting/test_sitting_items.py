@@ -15,7 +15,7 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.wording import Wording
-from tests.domain.cases import DAY, MERIT, NOW, act, ballot_rule, done, rulebook
+from tests.domain.cases import DAY, MERIT, NOW, apply_request, build_act, build_ballot_rule, build_rulebook
 from tests.domain.sitting_cases import SECRETARY, VOTING
 
 BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
@@ -23,15 +23,15 @@ FIRST, SECOND = (item.nomination_id for item in VOTING.agenda)
 
 
 def aside(case: Sitting, nomination: str, way: Aside = Aside.PUT_OFF) -> Sitting:
-    return done(case, SetAsideItem(SECRETARY, nomination, way, "unclear")).state
+    return apply_request(case, SetAsideItem(SECRETARY, nomination, way, "unclear")).state
 
 
 def opened(case: Sitting, nomination: str) -> Sitting:
-    return done(case, OpenItem(SECRETARY, nomination)).state
+    return apply_request(case, OpenItem(SECRETARY, nomination)).state
 
 
 def ended(case: Sitting) -> Sitting:
-    return sitting_items.close_item_vote(case, case.ballot_id, act(SYSTEM_ACTOR)).state
+    return sitting_items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize("stage", [SittingStage.CONVENED, SittingStage.VOTING])
@@ -46,7 +46,7 @@ def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage):
 
 def test_an_item_that_is_held_names_the_matter():
     held = SetAsideItem(SECRETARY, FIRST, Aside.HELD, "letters", HoldCause.COMPLAINT)
-    step = done(VOTING, held)
+    step = apply_request(VOTING, held)
     assert step.state.set_aside[0].cause is HoldCause.COMPLAINT
     assert step.entry.facts == {"nomination": FIRST, "way": "held"}
     assert aside(VOTING, FIRST, Aside.HELD).set_aside[0].cause is HoldCause.INSPECTION
@@ -55,7 +55,7 @@ def test_an_item_that_is_held_names_the_matter():
 
 def test_what_is_being_counted_can_no_longer_be_set_aside():
     with pytest.raises(errors.ItemCounted):
-        done(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
+        apply_request(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
     with pytest.raises(errors.ItemCounted):
         aside(ended(opened(BY_ITEM, FIRST)), FIRST)
 
@@ -66,8 +66,8 @@ def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_with
     empty = aside(aside(case, FIRST), SECOND)
     assert sitting_items.is_whole_agenda_set_aside(empty)
     with pytest.raises(errors.NoCandidates):
-        done(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
-    step = sitting_items.conclude_empty_sitting(empty, act(SYSTEM_ACTOR))
+        apply_request(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
+    step = sitting_items.conclude_empty_sitting(empty, build_act(SYSTEM_ACTOR))
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
 
 
@@ -101,9 +101,9 @@ def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
     with pytest.raises(errors.ItemUnknown):
         opened(BY_ITEM, "not-listed")
     with pytest.raises(errors.BallotClosed):
-        done(BY_ITEM, OpenItem(SECRETARY, FIRST), at=NOW + 2 * DAY)
+        apply_request(BY_ITEM, OpenItem(SECRETARY, FIRST), at=NOW + 2 * DAY)
     with pytest.raises(errors.ItemUnknown):
-        done(BY_ITEM, CloseItem(SECRETARY, "s-1.i1"))
+        apply_request(BY_ITEM, CloseItem(SECRETARY, "s-1.i1"))
 
 
 def test_ending_a_vote_that_has_ended_says_so():
@@ -111,26 +111,26 @@ def test_ending_a_vote_that_has_ended_says_so():
     ended = replace(case, item_votes=(replace(case.item_votes[0], is_closed=True),))
     for ballot_id, message in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
         with pytest.raises(errors.ItemUnknown) as refusal:
-            done(ended, CloseItem(SECRETARY, ballot_id))
+            apply_request(ended, CloseItem(SECRETARY, ballot_id))
         assert message in Wording.load().format_message("en", "error.item_unknown", **refusal.value.facts)
 
 
 def test_items_that_were_not_reached_are_put_off_together():
     case = ended(opened(BY_ITEM, FIRST))
-    step = sitting_items.postpone_unreached_items(case, act(SYSTEM_ACTOR, "out of time"))
+    step = sitting_items.postpone_unreached_items(case, build_act(SYSTEM_ACTOR, "out of time"))
     assert [one.item.nomination_id for one in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]
 
 
 def test_by_item_no_box_is_opened_with_the_sitting():
     case = replace(BY_ITEM, stage=SittingStage.CONVENED)
-    step = done(case, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
+    step = apply_request(case, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
     assert (step.state.stage, step.state.ballot_id) == (SittingStage.VOTING, "")
     assert "ballot" not in step.entry.facts
 
 
 def test_a_pack_may_fix_how_a_council_votes():
-    free = rulebook()
+    free = build_rulebook()
     assert sitting_items.choose_voting_form(free, None) is VoteBy.ONE_PAPER
     assert sitting_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
@@ -144,7 +144,7 @@ def test_a_quota_holds_across_items_voted_on_one_by_one():
         line = TallyLine(name, name, MERIT, yes, 0, 0, 8, LineResult.CARRIED)
         return Tally(f"b.{name}", 15, yes, 10, True, (line,))
 
-    rules = [AwardBallotRule(MERIT, ballot_rule(quota=2))]
+    rules = [AwardBallotRule(MERIT, build_ballot_rule(quota=2))]
     whole = merge_item_tallies(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, 15)
     results = {line.nomination_id: line.result for line in whole.lines}
     assert results == {"a": LineResult.OVER_QUOTA, "b": LineResult.CARRIED, "c": LineResult.CARRIED}

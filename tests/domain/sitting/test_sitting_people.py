@@ -13,22 +13,22 @@ from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Seat
-from tests.domain.cases import COUNCIL, DAY, NOW, done, member, paper, rulebook, someone
+from tests.domain.cases import COUNCIL, DAY, NOW, apply_request, build_actor, build_document, build_rulebook, member
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
 
-ALLOWED = replace(rulebook(), stand_ins=StandIns.ALLOWED)
+ALLOWED = replace(build_rulebook(), stand_ins=StandIns.ALLOWED)
 SENT = of_sitting.RecordStandIn(
-    SECRETARY, "uy-vien-15", "pho-15", "12/GUQ", date(2023, 12, 20), paper("stand_in_appointment"), "Deputy 15"
+    SECRETARY, "uy-vien-15", "pho-15", "12/GUQ", date(2023, 12, 20), build_document("stand_in_appointment"), "Deputy 15"
 )
 
 
 def record(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
-    return done(case, sent, ALLOWED).state
+    return apply_request(case, sent, ALLOWED).state
 
 
 def attend(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting:
     there = of_sitting.RecordPresence(SECRETARY, came, NOW + 2 * DAY, NOW + 7 * DAY, guests)
-    return done(case, there, ALLOWED).state
+    return apply_request(case, there, ALLOWED).state
 
 
 def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
@@ -37,7 +37,7 @@ def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
     assert (opened.members, len(opened.present)) == (15, 12)
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
     with pytest.raises(errors.NotAbsent):
-        done(opened, of_sitting.GiveOpinion(member(15), EVERY_YES), ALLOWED)
+        apply_request(opened, of_sitting.GiveOpinion(member(15), EVERY_YES), ALLOWED)
 
 
 def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
@@ -54,7 +54,7 @@ def test_a_stand_in_counts_for_the_quorum():
 
 def test_nobody_may_be_sent_unless_the_pack_allows_it():
     with pytest.raises(errors.StandInsNotAllowed):
-        done(CONVENED, SENT, rulebook())
+        apply_request(CONVENED, SENT, build_rulebook())
 
 
 @pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
@@ -81,18 +81,18 @@ def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
 
 def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council():
     sitting_people.check_stand_in_has_role(CONVENED, member(16), NOW)
-    for who in (someone(Role.UNIT_OFFICER), someone(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
+    for who in (build_actor(Role.UNIT_OFFICER), build_actor(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
         with pytest.raises(errors.StandInNotAppointed):
             sitting_people.check_stand_in_has_role(CONVENED, who, NOW)
 
 
 def test_the_appointment_and_who_came_are_in_the_audit_log():
-    step = done(CONVENED, SENT, ALLOWED)
+    step = apply_request(CONVENED, SENT, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
     came, until = (*members(12), "pho-15"), NOW + 2 * DAY
     there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
-    opened = done(step.state, there, ALLOWED)
+    opened = apply_request(step.state, there, ALLOWED)
     assert opened.entry.facts["stand_ins"] == "Deputy 15 (Member 15)"
     assert opened.entry.facts["guests"] == "The press"
 
@@ -102,9 +102,9 @@ def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
     case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
     opened = attend(case, *members(12), "thu-ky", guests=(Guest("The press"),))
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
-    who = someone(Role.COUNCIL_MEMBER, account_id="thu-ky")
+    who = build_actor(Role.COUNCIL_MEMBER, account_id="thu-ky")
     with pytest.raises(errors.NotASeat):
-        done(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
+        apply_request(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
     alone = attend(case, *members(9), "thu-ky")
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
@@ -120,14 +120,14 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_an_outsider_may_not
     item = opened.agenda[0].nomination_id
 
     def differ(number: int | str, text: str, on: str = "") -> Sitting:
-        who = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number}")
-        return done(opened, of_sitting.RecordDiffering(who, text, on)).state
+        who = build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number}")
+        return apply_request(opened, of_sitting.RecordDiffering(who, text, on)).state
 
     (dissent,) = differ("01", " Not yet. ", item).differing
     assert (dissent.name, dissent.text, dissent.nomination_id) == ("Member 1", "Not yet.", item)
     assert differ("13", "From afar").differing[0].name == "Member 13"
-    deputy = someone(Role.COUNCIL_MEMBER, account_id="pho-15")
-    assert done(opened, of_sitting.RecordDiffering(deputy, "I differ")).state.differing
+    deputy = build_actor(Role.COUNCIL_MEMBER, account_id="pho-15")
+    assert apply_request(opened, of_sitting.RecordDiffering(deputy, "I differ")).state.differing
     with pytest.raises(errors.TextMissing):
         differ("01", "  ")
     with pytest.raises(errors.ItemUnknown):

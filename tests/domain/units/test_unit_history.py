@@ -10,9 +10,9 @@ from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
-from tests.domain.cases import BODY, act, someone
+from tests.domain.cases import BODY, build_act, build_actor
 
-STANDING = act(someone(Role.STANDING_OFFICER))
+STANDING = build_act(build_actor(Role.STANDING_OFFICER))
 RENAMED_ON = date(2025, 3, 1)
 # That the committee for ethnic affairs became this department on this day is invented.
 NEW_NAME = UnitName("Sở Dân tộc và Tôn giáo", RENAMED_ON, "12/NQ-HĐND", "Sở DT&TG")
@@ -132,7 +132,7 @@ def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused():
     with pytest.raises(errors.Unknown):
         merge(TWO, "ban-dan-toc", "nobody", MERGED_ON)
     with pytest.raises(errors.NotAuthorised):
-        unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, act(someone(Role.CHAIRMAN)))
+        unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, build_act(build_actor(Role.CHAIRMAN)))
 
 
 DAYS = st.dates(date(2020, 1, 1), date(2030, 12, 31))

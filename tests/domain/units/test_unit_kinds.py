@@ -6,9 +6,9 @@ from suyton.domain.errors import AwardForOthers
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import check_award_open_to_unit, guess_unit_kind
 from suyton.domain.units.organisation import UnitHistory
-from tests.fixtures.province import province_file, rule_packs
+from tests.fixtures.province import load_rule_packs, province_file
 
-COMMUNES = rule_packs().select_rulebook_for_year(2027).award("exemplary_commune")
+COMMUNES = load_rule_packs().select_rulebook_for_year(2027).award("exemplary_commune")
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind):
 
 
 def test_an_award_that_names_no_kind_is_for_any():
-    flag = rule_packs().select_rulebook_for_year(2027).award("provincial_emulation_flag")
+    flag = load_rule_packs().select_rulebook_for_year(2027).award("provincial_emulation_flag")
     assert not flag.units
     for kind in (*UnitKind, None):
         check_award_open_to_unit(flag, UnitHistory("u", "Sở Y tế", kind=kind), "Sở Y tế")

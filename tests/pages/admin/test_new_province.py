@@ -12,10 +12,10 @@ from playwright.async_api import Page
 from api.features.list_import.people_import import SEATS
 from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import window
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import saved
-from tests.pages.hands import Hand, in_days
+from tests.pages.hands import Hand, format_days_ahead
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -75,7 +75,7 @@ def namesakes(offices: list[str]) -> list[list[str]]:
 async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path, fill=Database.migrate) as service,
+        run_service(server.client, tmp_path, fill=Database.migrate) as service,
         window(browser, service.base_url) as first,
         window(browser, service.base_url) as second,
     ):
@@ -114,5 +114,5 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         url = await admin.page.locator("code").inner_text()
         leader = await join(second, urlsplit(url).path)
         await leader.follow("Bắt đầu năm thi đua")
-        await leader.do("open_round", {"scores_due_at": in_days(10)})
+        await leader.do("open_round", {"scores_due_at": format_days_ahead(10)})
         await leader.assert_sees("Đang chấm điểm")

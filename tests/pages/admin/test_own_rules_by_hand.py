@@ -2,10 +2,10 @@
 
 import pytest
 
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.decisions.test_decisions_by_hand import AWARD, propose
-from tests.pages.hands import Hand, hand
+from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
@@ -16,14 +16,14 @@ SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
 async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(browser, tmp_path):
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path) as service,
-        hand(browser, service.base_url, "quan-tri") as keeper,
+        run_service(server.client, tmp_path) as service,
+        open_browser_as(browser, service.base_url, "quan-tri") as keeper,
     ):
         await propose(browser, service.base_url, "so-y-te")
         await set_quorum(keeper)
         await compare(keeper)
         await propose(browser, service.base_url, "so-khoa-hoc")
-        async with hand(browser, service.base_url, "so-noi-vu") as office:
+        async with open_browser_as(browser, service.base_url, "so-noi-vu") as office:
             for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
                 await open_rules_of(office, unit)
                 await office.assert_sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")

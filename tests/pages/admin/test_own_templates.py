@@ -12,7 +12,7 @@ from api.app import create_app
 from suyton.adapters.documents.store import FolderStore
 from suyton.settings import Settings
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
@@ -51,7 +51,7 @@ async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncItera
         settings,
         database=populated.database,
         paperwork=plain_paperwork(FolderStore(tmp_path, 1)),
-        rulebooks=rule_packs(),
+        rulebooks=load_rule_packs(),
         client=await Client.connect(NO_SERVER, lazy=True),
     )
     async with visit(app) as visitor:

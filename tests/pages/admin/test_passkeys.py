@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.fixtures.browser import served, window
 from tests.fixtures.province import PASSWORD
 from tests.pages.signing_in import send_password
@@ -32,7 +32,7 @@ DEVICE = {
 @pytest.fixture
 async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     """Serve under a host name, because a passkey is bound to one."""
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     settings = app.state.container.settings
     async with served(app) as url:

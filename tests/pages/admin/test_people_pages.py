@@ -124,8 +124,8 @@ async def test_people_get_all_that_is_stored_about_them_and_nothing_of_others(vi
     assert "password" not in str(exported).replace("has_password", "")
 
 
-async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(there, tmp_path):
-    again = Appointment(Role.ADMINISTRATOR, "bac-kan", there.now - timedelta(days=1))
-    there.database.accounts.add_appointment("quan-tri", again)
-    async with visit(await build_app(there.database, tmp_path)) as visitor:
+async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(registrar, tmp_path):
+    again = Appointment(Role.ADMINISTRATOR, "bac-kan", registrar.now - timedelta(days=1))
+    registrar.database.accounts.add_appointment("quan-tri", again)
+    async with visit(await build_app(registrar.database, tmp_path)) as visitor:
         assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings

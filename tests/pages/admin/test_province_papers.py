@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.documents import DraftPaper
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import served
-from tests.pages.hands import hand
+from tests.pages.hands import open_browser_as
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app
@@ -33,7 +33,10 @@ async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -
 @needs_chromium
 async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(browser, site):
     draft = "/decisions/d-1"
-    async with hand(browser, site, "quan-tri") as keeper, hand(browser, site, "pho-chu-tich") as signer:
+    async with (
+        open_browser_as(browser, site, "quan-tri") as keeper,
+        open_browser_as(browser, site, "pho-chu-tich") as signer,
+    ):
         await keeper.open(f"{PAGE}/office")
         form = keeper.page.locator("form#enter_office")
         await form.locator("[name=standing_name]").fill(NAME)

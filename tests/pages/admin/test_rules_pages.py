@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check_page_is_whole
 
-EDITIONS = rule_packs().list_editions()
+EDITIONS = load_rule_packs().list_editions()
 URLS = [
     "/rules",
     "/rules/diff",

@@ -9,7 +9,7 @@ import pytest
 from suyton.domain.calendar import HANOI
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import served
-from tests.pages.hands import hand
+from tests.pages.hands import open_browser_as
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
@@ -20,13 +20,13 @@ ISSUED = "/decisions/d-0"
 
 
 @pytest.fixture
-async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
-    async with served(await build_app(there.database, tmp_path)) as url:
+async def site(registrar: Registrar, tmp_path: Path) -> AsyncIterator[str]:
+    async with served(await build_app(registrar.database, tmp_path)) as url:
         yield url
 
 
 async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(browser, site):
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/units")
         await officer.follow("Ban Dân tộc")
         await officer.do(
@@ -44,10 +44,10 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(brows
         assert "Sở Dân tộc và Tôn giáo" not in text
 
 
-async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, site, there):
-    yesterday = (there.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
+async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, site, registrar):
+    yesterday = (registrar.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
     ending = {"effective_on": yesterday, "decision_number": "7/NQ-HĐND"}
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/units/ban-dan-toc")
         await officer.do("merge_unit", ending | {"successor_id": "so-y-te"})
         await officer.assert_sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")
@@ -56,7 +56,7 @@ async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, s
         await officer.assert_sees("Sở Y tế (trước đây là Ban Dân tộc)")
         await officer.open("/units/so-y-te")
         await officer.assert_sees("Kế tục nhiệm vụ của", "Ban Dân tộc")
-    async with hand(browser, site, "so-y-te") as successor:
+    async with open_browser_as(browser, site, "so-y-te") as successor:
         await successor.open(CASE)
         assert await successor.page.locator("form#withdraw").count() == 1
         await successor.open("/rounds/2024.vhxh/proposal")
@@ -66,13 +66,13 @@ async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, s
 
 
 async def test_the_leaders_of_the_next_year_are_named_with_the_deputy_suggested(browser, site):
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/blocs/vhxh")
         suggested = officer.page.locator("form#rotate_bloc [name=leader_unit_id]")
         assert await suggested.input_value() == "so-lao-dong"
         await officer.do("rotate_bloc", {"deputy_unit_id": "so-van-hoa"})
         year = officer.page.get_by_role("row").filter(has=officer.page.get_by_text("2025", exact=True))
         assert "Sở Lao động - Thương binh và Xã hội" in await year.inner_text()
-    async with hand(browser, site, "so-lao-dong") as leader:
+    async with open_browser_as(browser, site, "so-lao-dong") as leader:
         await leader.open("/blocs/vhxh")
         assert await leader.page.locator("form#open_round [name=year]").input_value() == "2025"

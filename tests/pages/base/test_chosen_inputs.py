@@ -22,7 +22,7 @@ from suyton.domain.nomination.requests import AnswerConsultation, SetDayOfReceip
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
 from tests.adapters.persistence.wrong_data import Awards
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import blank_decision
 from tests.factories.registrar import FILE
 from tests.fixtures.province import get_this_year
@@ -30,7 +30,7 @@ from tests.pages.page_reading import read_page, without_papers
 from tests.pages.signing_in import open_as
 from tests.pages.voting.test_paper_counts import pass_on_results
 from tests.support.invariants import list_violations
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 TODAY = datetime.now(HANOI).date()
 YEAR = TODAY.year
@@ -63,7 +63,7 @@ class Site:
         return self.read(await self.do(UNIT, "/nominations", await self.build_proposal(**fields)))
 
     async def refuse(self, **fields):
-        return code(await self.act(UNIT, "/nominations", await self.build_proposal(**fields)))[1]
+        return read_problem(await self.act(UNIT, "/nominations", await self.build_proposal(**fields)))[1]
 
     def read(self, case_id):
         return self.database.records.get_nomination(case_id)
@@ -139,7 +139,7 @@ async def test_the_form_refuses_another_year_and_lets_the_user_change_it(site):
     url = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id={MERIT}&kind=sudden"
     form = (await open_as(site.visitor, UNIT, url)).form("propose")
     papers = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
-    files = {f"paper:{kind}": ("a.pdf", pdf()) for kind in papers}
+    files = {f"paper:{kind}": ("a.pdf", build_plain_pdf()) for kind in papers}
     typed = {"subject_kind": "collective", "achievement": "Dập lửa", "achieved_from": DECEMBER, "summary": "Tốt"}
     typed = without_papers(form.untouched) | typed | {"review": "first"}
     refused = await site.visitor.post(form.action, data=typed, files=files)
@@ -152,7 +152,7 @@ async def test_the_form_refuses_another_year_and_lets_the_user_change_it(site):
 async def test_a_list_takes_its_year_from_the_deed(site):
     rows = "Họ và tên\tChức vụ\tHình thức\tThành tích\nKim Văn Một\tBác sĩ\tBằng khen\tTốt"
     body = {"pasted": rows, "kind": "sudden", "achievement_name": "Chống rét", "achieved_from": f"{YEAR - 2}-12-20"}
-    assert code(await site.act(UNIT, "/lists/proposals/preview", body)) == (409, "year_not_open")
+    assert read_problem(await site.act(UNIT, "/lists/proposals/preview", body)) == (409, "year_not_open")
     preview = (await site.act(UNIT, "/lists/proposals/preview", body | {"year": YEAR})).json()
     assert f"counts in {YEAR - 2}" in preview["errors"][0]
 
@@ -213,11 +213,11 @@ async def test_a_movement_rewards_each_period_once_and_its_refusal_names_the_nex
         period = {"achieved_from": f"{year}-01-01", "achieved_to": f"{year}-12-31"}
         await reward_with_letter(site, **claim, **period)
     refusal = await site.act(UNIT, "/nominations", await site.build_proposal(**claim))
-    assert (code(refusal)[1], refusal.json()["facts"]["last"]) == ("award_repeated", "2024-12-31")
+    assert (read_problem(refusal)[1], refusal.json()["facts"]["last"]) == ("award_repeated", "2024-12-31")
     assert await site.refuse(**claim, achieved_from="2024-12-31") == "award_repeated"
     await reward_with_letter(site, **claim, achieved_from="2025-01-01")
     refusal = await site.act(UNIT, "/nominations", await site.build_proposal(**claim))
-    assert (code(refusal)[1], refusal.json()["facts"]["variant"]) == ("award_repeated", "proposed")
+    assert (read_problem(refusal)[1], refusal.json()["facts"]["variant"]) == ("award_repeated", "proposed")
 
 
 async def reward_with_letter(site, **fields):
@@ -334,7 +334,9 @@ async def test_the_council_does_not_vote_before_the_bloc_on_entry_or_confirmatio
 
 async def test_one_scan_answers_many_cases_but_neither_two_bodies_nor_both_ways(site):
     office = await sign_in_client(site.visitor, "so-noi-vu")
-    objection, consent = [(await office.upload("a.pdf", "agency_answer", pdf(one))).json() for one in ("no", "yes")]
+    objection, consent = [
+        (await office.upload("a.pdf", "agency_answer", build_plain_pdf(one))).json() for one in ("no", "yes")
+    ]
     # Not the unit itself, whose similar deeds in the other tests would be shown to the signer too.
     first, second = await site.propose(subject_name="Khoa Nhi"), await site.propose(subject_name="Khoa Dược")
     for case, agency in ((first, "Ban Thường vụ"), (second, "Ban Thường vụ"), (second, "Bộ Công an")):

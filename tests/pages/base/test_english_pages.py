@@ -12,7 +12,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.wording.stored_reasons import parse_system_written_reason
 from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in
-from tests.pages.test_every_eye import PAGES
+from tests.pages.test_accessibility import PAGES
 
 VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
 NAMES = {

@@ -19,8 +19,8 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 
 
 @pytest.fixture
-async def app(there, tmp_path):
-    return await build_app(there.database, tmp_path)
+async def app(registrar, tmp_path):
+    return await build_app(registrar.database, tmp_path)
 
 
 @pytest.fixture
@@ -32,15 +32,15 @@ async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
 
 
 @needs_chromium
-async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, there):
+async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, registrar):
     await page.goto(f"/nominations/{CASE}")
     reason = page.locator("#return_for_supplement [name=reason]")
     form = page.locator("details.act", has=reason)
     await form.locator("summary").first.click()
     await reason.fill("Thiếu biên bản")
 
-    case = there.database.records.get_nomination(CASE)
-    there.moved(case, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+    case = registrar.database.records.get_nomination(CASE)
+    registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
     alert = page.locator("live-case").get_by_role("alert")
     await alert.wait_for()
     assert "Thẩm định đạt" in await alert.inner_text()
@@ -62,13 +62,15 @@ async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
 
 
 @needs_chromium
-async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, there):
-    case = there.database.records.get_nomination(CASE)
-    returned = there.moved(case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản"))
+async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
+    case = registrar.database.records.get_nomination(CASE)
+    returned = registrar.moved(
+        case, NominationAct.RETURN, registrar.act(registrar.actor("so-noi-vu"), "Thiếu biên bản")
+    )
     await page.goto("/rules")
     waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")
     before = await waiting.inner_text()
-    there.moved(returned, NominationAct.RESUBMIT, there.act(there.actor("so-van-hoa")))
+    registrar.moved(returned, NominationAct.RESUBMIT, registrar.act(registrar.actor("so-van-hoa")))
     await expect(waiting).not_to_have_text(before)
 
 
@@ -97,10 +99,10 @@ async def test_nobody_is_notified_of_a_hidden_case(visitor):
         assert answer.status_code == 404, hidden
 
 
-async def test_without_script_the_form_says_first_what_happened_meanwhile(there, clerk, recorded):
+async def test_without_script_the_form_says_first_what_happened_meanwhile(registrar, clerk, recorded):
     page = await open_as(clerk, "so-noi-vu", f"/nominations/{CASE}")
-    case = there.database.records.get_nomination(CASE)
-    there.moved(case, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+    case = registrar.database.records.get_nomination(CASE)
+    registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
     typed = {"reason": "Thiếu biên bản"}
     answer = await send(clerk, page.form("return_for_supplement"), typed)
     assert (answer.status_code, recorded.keys) == (422, [])

@@ -7,14 +7,14 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.features.exemplars.requests import ReportUptake
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWAITED, AWARDED, MODEL
 from tests.factories.registrar import PAPER
 from tests.pages.nominations.test_proposals_act import form_for, submit
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 CHANGED = "dữ liệu đã thay đổi sau lần xem trước"
 SOURCE = {"source": "Quyết định 12/2026/QĐ-UBND Điều 5"}
@@ -88,7 +88,7 @@ async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
     typed |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}
     lacking = read_page((await submit(clerk, form, typed)).text).links
     papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
-    files = dict.fromkeys(papers, ("a.pdf", pdf(), "application/pdf"))
+    files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
     reviewed = read_page((await submit(clerk, form, typed, files)).text).form("propose")
     office = populated.actor("so-noi-vu")
     populated.database.units.correct_name_spelling("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
@@ -151,7 +151,7 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
 async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
     caller, revision = await sign_in_client(visitor, login), len(populated.database.records.list_chain_entries(chain))
     refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
-    assert code(refused) == (409, "case_changed")
+    assert read_problem(refused) == (409, "case_changed")
     await caller.do_twice(f"{path}?expected_revision={revision}", body)
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.pages.nominations.test_casework import CASE
 from tests.pages.signing_in import open_as
 
@@ -22,12 +22,12 @@ async def test_the_secretary_is_led_to_convene_the_council(visitor):
 @pytest.mark.parametrize("path", ["/nominations?officer=mine", "/nominations?officer=unassigned", f"{CASE}/officer"])
 async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path):
     unit = await sign_in_client(visitor, "so-van-hoa")
-    assert code(await visitor.get(f"/api/v1{path}", headers=unit.headers)) == (403, "officer_hidden")
+    assert read_problem(await visitor.get(f"/api/v1{path}", headers=unit.headers)) == (403, "officer_hidden")
 
 
 async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor):
     outsider = await sign_in_client(visitor, "so-nong-nghiep")
-    assert code(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
+    assert read_problem(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
 
 
 async def test_an_empty_signature_is_told_which_fields_to_send(visitor):

@@ -31,14 +31,14 @@ from tests.support.statements import sent_to
 SIGNER = "pho-chu-tich"
 
 
-def change_state(there, row_type, case_id, **changes):
-    with Session(there.database.engine) as session, session.begin():
+def change_state(registrar, row_type, case_id, **changes):
+    with Session(registrar.database.engine) as session, session.begin():
         row = session.get(row_type, case_id)
         row.state = replace(row.state, **changes)
 
 
-def build_objected_publication(there):
-    return Publication(7, objections=(Objection("o1", "Số liệu sai", there.now, "Đã xác minh"),))
+def build_objected_publication(registrar):
+    return Publication(7, objections=(Objection("o1", "Số liệu sai", registrar.now, "Đã xác minh"),))
 
 
 async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visitor, populated):
@@ -145,15 +145,15 @@ async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_who
     assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words
 
 
-def store_once_only_draft(there, decision_id, name):
-    draft = store_draft(there, decision_id, [(name, "", FLOOD)])
-    change_state(there, NominationRow, f"{decision_id}-1", is_once_only=True)
+def store_once_only_draft(registrar, decision_id, name):
+    draft = store_draft(registrar, decision_id, [(name, "", FLOOD)])
+    change_state(registrar, NominationRow, f"{decision_id}-1", is_once_only=True)
     return draft
 
 
-def import_earlier_award(there, name, unit_id):
-    office = PeopleOffice(there.database, there.rulebook, there.now)
-    office.act = there.act  # so that no idempotency key is used twice
+def import_earlier_award(registrar, name, unit_id):
+    office = PeopleOffice(registrar.database, registrar.rulebook, registrar.now)
+    office.act = registrar.act  # so that no idempotency key is used twice
     office.import_facts(Honour(MERIT, 2019), name=name, unit_id=unit_id)
 
 

@@ -17,7 +17,7 @@ from suyton.domain.nomination.requests import PassAppraisal
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
-from tests.api.callers import fresh_key
+from tests.api.callers import make_unique_key
 from tests.factories.blanks import MERIT, blank_decision
 from tests.factories.people_office import PeopleOffice
 from tests.pages.page_reading import open_page, read_page, send
@@ -28,10 +28,10 @@ FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
 SECOND = f"{HUONG}, Điều dưỡng, Sở Y tế (Cá nhân thứ 3 trong danh sách)"
 
 
-def store_draft(there, decision_id, people):
+def store_draft(registrar, decision_id, people):
     """Store a draft for people of one unit, each given as name, post and citation."""
-    entry = there.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
-    like = there.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    entry = registrar.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
+    like = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     cases = [
         replace(
             like,
@@ -47,15 +47,15 @@ def store_draft(there, decision_id, people):
         for nth, (name, post, _) in enumerate(people, 1)
     ]
     for case in cases:
-        there.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
+        registrar.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
     recipients = tuple(
         replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
     )
     blank = blank_decision(
-        decision_id, MERIT, "Tặng Bằng khen", there.now, recipients=recipients,
+        decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,
         signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
     )  # fmt: skip
-    return there.done(blank, Draft(there.actor("so-noi-vu")))
+    return registrar.done(blank, Draft(registrar.actor("so-noi-vu")))
 
 
 PEOPLE = [("Lò Văn Sử", "", HOUSING), (HUONG, "Bác sĩ", FLOOD), (HUONG, "Điều dưỡng", FLOOD)]
@@ -196,12 +196,12 @@ async def test_the_minutes_name_the_councils_secretary(visitor, populated):
     assert "Thưký:" + "".join(populated.actor("thu-ky").name.split()) in minutes
 
 
-def test_council_members_of_one_name_are_told_apart(there):
-    accounts = there.database.accounts
+def test_council_members_of_one_name_are_told_apart(registrar):
+    accounts = registrar.database.accounts
     for login in ("uy-vien-02", "uy-vien-03"):
         accounts.save_account(replace(accounts.get_account(login), name=HUONG), "mật khẩu")
-    accounts.add_appointment("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", there.now))
-    names = [seat.name for seat in accounts.get_council("hoi-dong-tdkt", there.now).seats]
+    accounts.add_appointment("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", registrar.now))
+    names = [seat.name for seat in accounts.get_council("hoi-dong-tdkt", registrar.now).seats]
     assert [one for one in names if "(" in one] == [f"{HUONG} (Sở Y tế)", f"{HUONG} (uy-vien-03)"]
 
 
@@ -217,10 +217,10 @@ async def test_a_draft_cites_no_years_that_the_appraisal_left_unknown(
     app, populated, ground, open_questions, is_stated
 ):
     office = PeopleOffice.open(populated.database)
-    case = office.propose(fresh_key(), kind=CommendationKind.MERIT, achievement_id="", ground_id=ground)
+    case = office.propose(make_unique_key(), kind=CommendationKind.MERIT, achievement_id="", ground_id=ground)
     request = PassAppraisal(office.actor("so-noi-vu"))
     case = replace(case, lateness=None)
-    step = request.validate_and_apply(case, replace(office.act(request.actor), key=fresh_key()), office.rulebook)
+    step = request.validate_and_apply(case, replace(office.act(request.actor), key=make_unique_key()), office.rulebook)
     facts = {"verdict": "cannot_tell", "verdict_ground": ground, "open_questions": open_questions}
     case = office.record_and_reload(Step(step.state, replace(step.entry, facts=facts)))
     office.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s")

@@ -10,7 +10,7 @@ import pytest
 from playwright.async_api import Browser
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.pages.hands import Hand, hand
+from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 AWARD = "provincial_certificate_of_merit"
@@ -29,13 +29,13 @@ async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, 
     await sign_in_part(browser, whole_site, decision)
     await correct(browser, whole_site, decision)
     await cancel(browser, whole_site, decision)
-    async with hand(browser, whole_site, "so-khoa-hoc") as unit:
+    async with open_browser_as(browser, whole_site, "so-khoa-hoc") as unit:
         await unit.open("/notices")
         await unit.assert_sees("Sở Khoa học - Công nghệ", "đã bị hủy bỏ. Lý do: Kết luận 12")
 
 
 async def propose(browser: Browser, site: str, unit: str) -> None:
-    async with hand(browser, site, unit) as officer:
+    async with open_browser_as(browser, site, unit) as officer:
         await officer.open("/nominations")
         await officer.follow("Đề nghị khen thưởng")
         await officer.page.locator('input[name="occasion"][value^="sudden:"]').first.check()
@@ -48,7 +48,7 @@ async def propose(browser: Browser, site: str, unit: str) -> None:
 
 
 async def appraise(browser: Browser, site: str) -> None:
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/nominations?year=" + str(YEAR))
         urls = [
             await link.get_attribute("href") for link in await officer.page.locator('main a[href*="lu-quet-"]').all()
@@ -62,7 +62,7 @@ async def appraise(browser: Browser, site: str) -> None:
 
 async def draft(browser: Browser, site: str) -> str:
     """Draft the decision, and return its URL."""
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open(f"/decisions/new?award_id={AWARD}")
         form = officer.page.locator("main form")
         for name in UNITS.values():
@@ -76,7 +76,7 @@ async def draft(browser: Browser, site: str) -> str:
 
 
 async def sign_in_part(browser: Browser, site: str, decision: str) -> None:
-    async with hand(browser, site, "pho-chu-tich") as signer:
+    async with open_browser_as(browser, site, "pho-chu-tich") as signer:
         await signer.open(decision)
         form = signer.page.locator("form#strike_recipient").first
         await signer.page.locator("details.act", has=form).locator("summary").first.click()
@@ -91,7 +91,7 @@ async def sign_in_part(browser: Browser, site: str, decision: str) -> None:
 
 
 async def correct(browser: Browser, site: str, decision: str) -> None:
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open(f"{decision}/corrections")
         await officer.page.locator('button[name="also"]').first.click()
         await change(officer, "correct_decision", {"reason": "In sai tên", "signer_id": "chu-tich"})
@@ -99,7 +99,7 @@ async def correct(browser: Browser, site: str, decision: str) -> None:
 
 
 async def cancel(browser: Browser, site: str, decision: str) -> None:
-    async with hand(browser, site, "so-noi-vu") as officer:
+    async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open(decision)
         folded = officer.page.locator("details.act", has=officer.page.locator("#cancel_decision"))
         await folded.locator("summary").first.click()
@@ -122,7 +122,7 @@ async def change(officer: Hand, act: str, typed: dict[str, str]) -> None:
 
 
 async def sign(browser: Browser, site: str, kind: str) -> None:
-    async with hand(browser, site, "chu-tich") as chairman:
+    async with open_browser_as(browser, site, "chu-tich") as chairman:
         await chairman.open("/signing")
         await chairman.assert_sees(kind)
         await chairman.follow("Dùng công cụ ký khác")
@@ -133,7 +133,7 @@ async def sign(browser: Browser, site: str, kind: str) -> None:
 
 
 async def issue(browser: Browser, site: str, decision: str) -> None:
-    async with hand(browser, site, "van-thu") as clerk:
+    async with open_browser_as(browser, site, "van-thu") as clerk:
         await clerk.open(decision)
         await clerk.do("issue", {"secret": KEY_PASSWORD})
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Bản ban hành (PDF)")

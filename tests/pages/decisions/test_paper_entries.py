@@ -9,16 +9,16 @@ from pypdf import PdfWriter
 from sqlalchemy import update
 
 from suyton.adapters.persistence.tables.cases import DecisionRow
-from tests.api.callers import API, MERIT, code, sign_in_client
-from tests.fixtures.service import running
+from tests.api.callers import API, MERIT, read_problem, sign_in_client
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as
-from tests.support.papers.paper_office import DOSSIER, PaperOffice, day, done, photograph, settled
+from tests.support.papers.paper_office import DOSSIER, PaperOffice, day, do_act, photograph, send_with_retries
 from tests.support.papers.paper_sources import rendered_papers
-from tests.support.papers.plain_papers import SECRET, pdf
-from tests.support.waiting import until
+from tests.support.papers.plain_papers import SECRET, build_plain_pdf
+from tests.support.waiting import wait_until
 
 WHY = {"reason": "Ghi nhầm dự thảo"}
 PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
@@ -29,7 +29,7 @@ PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
 async def site(tmp_path_factory):
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path_factory.mktemp("paper"), papers=rendered_papers()) as service,
+        run_service(server.client, tmp_path_factory.mktemp("paper"), papers=rendered_papers()) as service,
     ):
         yield service
 
@@ -65,7 +65,7 @@ async def test_a_print_keeps_its_version_until_the_draft_changes(office):
     draft, _ = await office.draft("Lý Văn Một")
     assert "Bản in số 1" in text_of(await office.print_draft(draft))
     assert "Bản in số 1" in text_of(await office.print_draft(draft))
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã cứu hai người"})
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã cứu hai người"})
     assert "Bản in số 2" in text_of(await office.print_draft(draft))
     assert "Bản in số" not in text_of((await office.clerk.ask(f"{draft}/drawn/draft")).content)
 
@@ -74,11 +74,11 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
     draft, (stays, leaves) = await office.draft("Lý Văn Hai", "Lý Thị Ba")
     old = await office.print_draft(draft)
     with_code, without_code = await office.scan(old), await office.scan(old, shows_footer=False)
-    await done(office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    await do_act(office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
 
     refused = await office.enter(draft, **without_code)
-    assert code(refused) == (409, "draft_changed"), "no version means the last print"
+    assert read_problem(refused) == (409, "draft_changed"), "no version means the last print"
     assert "Lý Thị Ba, Sở Y tế is no longer named" in refused.text
     assert "is now “Đã dập cháy”" in refused.text
 
@@ -89,7 +89,7 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
         (with_code | {"print_version": 2}, (422, "scan_of_other_print")),
         (without_code | {"print_version": 3}, (422, "print_unknown")),
     ):
-        assert code(await office.enter(draft, **entry)) == refusal
+        assert read_problem(await office.enter(draft, **entry)) == refusal
     issued = await office.issue(draft)
     assert (issued["print_version"], issued["total_vnd"]) == (2, PRIZE)
     await office.reach("awarded", stays)
@@ -98,35 +98,35 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
 async def test_a_word_draft_counts_as_a_print_and_a_new_signer_as_a_change(office):
     draft, _ = await office.draft("Lý Văn Bốn")
     assert (await office.clerk.ask(f"{draft}/drafts/decision")).status_code == 200
-    await done(office.standing, f"{draft}/reassignment", {"signer_id": "chu-tich", "reason": "Vắng"})
-    refused = await office.enter(draft, scan=await office.upload(pdf("bốn"), "quet.pdf"))
-    assert code(refused) == (409, "draft_changed")
+    await do_act(office.standing, f"{draft}/reassignment", {"signer_id": "chu-tich", "reason": "Vắng"})
+    refused = await office.enter(draft, scan=await office.upload(build_plain_pdf("bốn"), "quet.pdf"))
+    assert read_problem(refused) == (409, "draft_changed")
     assert "the signer changed" in refused.text
 
 
 async def test_a_copy_without_a_version_does_not_pass_as_the_last_print(office):
     draft, _ = await office.draft("Lý Văn Chép")
     scan = await office.scan((await office.clerk.ask(f"{draft}/drawn/draft")).content)
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
-    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
     await office.print_draft(draft)
-    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+    assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
 
 
 async def test_the_copy_for_digital_signing_counts_as_a_print(office):
     draft, _ = await office.draft("Lý Văn Trình")
-    await done(office.clerk, f"{draft}/preparation", {})
+    await do_act(office.clerk, f"{draft}/preparation", {})
     scan = await office.scan((await office.clerk.ask(f"{draft}/papers/prepared")).content)
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
-    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
 
 
 async def test_reading_a_changed_draft_does_not_make_it_the_last_print(office):
     draft, _ = await office.draft("Lý Văn Đọc")
     scan = await office.scan(await office.print_draft(draft), shows_footer=False)
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
     assert (await office.signer.ask(f"{draft}/drawn/draft")).status_code == 200
-    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+    assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
 
 
 async def test_only_a_scan_of_this_decision_is_taken(office):
@@ -135,7 +135,7 @@ async def test_only_a_scan_of_this_decision_is_taken(office):
     printed, other_print = await office.print_draft(draft), await office.print_draft(other)
     saved_again = BytesIO()
     PdfWriter(clone_from=BytesIO(printed)).write(saved_again)
-    taken = await office.upload(pdf("sáu"), "quet.pdf")
+    taken = await office.upload(build_plain_pdf("sáu"), "quet.pdf")
     assert (await office.enter(other, scan=taken)).status_code == 200
     text = await office.upload(b"x", "quet.txt")
     for entry, refusal in (
@@ -146,7 +146,7 @@ async def test_only_a_scan_of_this_decision_is_taken(office):
         (await office.scan(other_print), (422, "scan_of_other_decision")),
         (await office.scan(printed) | {"number": 0}, (422, "number_invalid")),
     ):
-        assert code(await office.enter(draft, **entry)) == refusal
+        assert read_problem(await office.enter(draft, **entry)) == refusal
     photo = await office.upload(photograph(printed)[0])
     assert (await office.enter(draft, scan=photo)).status_code == 200
     assert (await issued_file(office, draft)).startswith(b"%PDF")
@@ -155,23 +155,23 @@ async def test_only_a_scan_of_this_decision_is_taken(office):
 async def test_the_public_check_calls_a_replaced_scan_replaced(office, browser):
     draft, _ = await office.draft("Lý Văn Bảy")
     printed = await office.print_draft(draft)
-    await office.enter(draft, number=77, scan=await office.upload(pdf("nhầm"), "quet.pdf"))
+    await office.enter(draft, number=77, scan=await office.upload(build_plain_pdf("nhầm"), "quet.pdf"))
     right = {"number": 77, "signed_on": day(), **await office.scan(printed), **WHY}
-    await done(office.clerk, f"{draft}/paper-original/correction", right)
-    wrong = await check_file(office, pdf("nhầm"))
+    await do_act(office.clerk, f"{draft}/paper-original/correction", right)
+    wrong = await check_file(office, build_plain_pdf("nhầm"))
     assert (wrong["is_replaced"], wrong["stage"]) == (True, None)
     current = await check_file(office, await issued_file(office, draft))
     assert (current["is_replaced"], current["stage"]) == (False, "issued")
     assert current["examination"]["readable"]
-    page = read_page((await browser.post("/verify", files={"file": ("x.pdf", pdf("nhầm"))})).text)
+    page = read_page((await browser.post("/verify", files={"file": ("x.pdf", build_plain_pdf("nhầm"))})).text)
     assert page.headings[0].strip() == "Bản quét này đã bị thay thế"
     assert "trùng khớp" not in page.words
 
 
 async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site):
     draft, _ = await office.draft("Lý Văn Tám", signer_id="chu-tich")
-    scan = await office.upload(pdf("tám"), "quet.pdf")
-    assert code(await office.enter(draft, scan=scan, signed_on=day(-1))) == (422, "day_before_draft")
+    scan = await office.upload(build_plain_pdf("tám"), "quet.pdf")
+    assert read_problem(await office.enter(draft, scan=scan, signed_on=day(-1))) == (422, "day_before_draft")
     with site.database.engine.begin() as connection:
         earlier = update(DecisionRow).values(drafted_at=datetime.now(UTC) - timedelta(days=3))
         connection.execute(earlier.where(DecisionRow.id == draft.rpartition("/")[2]))
@@ -179,9 +179,9 @@ async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site
     assert (await office.clerk.read(draft))["total_vnd"] == EARLIER_PRIZE
 
     correction, entry = f"{draft}/paper-original/correction", {"number": 88, **WHY}
-    refused = await settled(office.clerk, correction, entry | {"signed_on": day(-4)})
-    assert code(refused) == (422, "day_before_draft")
-    await done(office.clerk, correction, entry | {"signed_on": day()})
+    refused = await send_with_retries(office.clerk, correction, entry | {"signed_on": day(-4)})
+    assert read_problem(refused) == (422, "day_before_draft")
+    await do_act(office.clerk, correction, entry | {"signed_on": day()})
     corrected = await office.clerk.read(draft)
     assert (corrected["total_vnd"], corrected["recipients"][0]["prize_vnd"]) == (PRIZE, PRIZE)
     table = text_of((await office.clerk.ask(f"{draft}/drawn/money_table")).content)
@@ -194,15 +194,15 @@ async def test_the_signer_is_notified_of_what_is_entered_in_her_name(office):
     number = int((await office.issue(draft))["number"].partition("/")[0])
     assert "entered_in_your_name" in await office.notices(office.signer, draft)
     other_signer = {"number": number, "signed_on": day(), "signer_id": "chu-tich", **WHY}
-    await done(office.clerk, f"{draft}/paper-original/correction", other_signer)
+    await do_act(office.clerk, f"{draft}/paper-original/correction", other_signer)
     assert "other_signer_entered" in await office.notices(office.signer, draft)
     assert await office.notices(office.chairman, draft) == ["entry_in_your_name_corrected"]
     assert (await office.clerk.read(draft))["numbers_before"] == [], "units hear of no new number"
 
     await office.reach("awarded", case)
     annulment = f"{draft}/paper-original/annulment"
-    assert code(await settled(office.signer, annulment, WHY)) == (403, "entry_of_other_signer")
-    await done(office.chairman, annulment, WHY)
+    assert read_problem(await send_with_retries(office.signer, annulment, WHY)) == (403, "entry_of_other_signer")
+    await do_act(office.chairman, annulment, WHY)
     restored = await office.clerk.read(draft)
     assert restored["signer_id"] == "pho-chu-tich"
     assert "việc ghi đó đã bị hủy" in (await office.client.get(f"/verify/{restored['code']}")).text
@@ -212,16 +212,16 @@ async def test_the_signer_is_notified_of_what_is_entered_in_her_name(office):
 async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_issued(office):
     wrong, (case,) = await office.draft("Lý Văn Mười")
     right, _ = await office.draft("Lý Thị Mười")
-    scan = await office.upload(pdf("mười"), "quet.pdf")
+    scan = await office.upload(build_plain_pdf("mười"), "quet.pdf")
     await office.enter(wrong, scan=scan, number=10, publish=True)
     await office.reach("awarded", case)
     issued = await office.clerk.read(wrong)
     annulment = f"{wrong}/paper-original/annulment"
 
-    assert code(await settled(office.clerk, annulment, WHY)) == (403, "not_authorised")
-    assert code(await settled(office.signer, annulment, {})) == (422, "reason_missing")
-    await done(office.clerk, f"{annulment}-request", WHY)
-    await done(office.signer, f"{annulment}-refusal", {"reason": "Hãy xem lại"})
+    assert read_problem(await send_with_retries(office.clerk, annulment, WHY)) == (403, "not_authorised")
+    assert read_problem(await send_with_retries(office.signer, annulment, {})) == (422, "reason_missing")
+    await do_act(office.clerk, f"{annulment}-request", WHY)
+    await do_act(office.signer, f"{annulment}-refusal", {"reason": "Hãy xem lại"})
     assert "annulment_declined" in await office.notices(office.clerk, wrong)
     await office.clerk.do_twice(f"{annulment}-request", WHY)
     assert (await office.clerk.read(wrong))["stage"] == "issued"
@@ -236,15 +236,15 @@ async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_
     assert [fact["standing"] for fact in record["facts"]] == ["struck"]
     assert (await office.client.get(f"{API}/verify/{issued['code']}")).status_code == 404
     assert issued["code"] not in (await office.client.get(f"{API}/published")).text
-    assert (await check_file(office, pdf("mười")))["is_replaced"]
+    assert (await check_file(office, build_plain_pdf("mười")))["is_replaced"]
     assert "entry_annulled" in await office.notices(office.standing, wrong)
     read_notices = lambda: office.unit.read_list("/notices")  # noqa: E731
-    await until(read_notices, lambda found: "decision_entry_annulled" in {one["code"] for one in found})
+    await wait_until(read_notices, lambda found: "decision_entry_annulled" in {one["code"] for one in found})
 
     assert (await office.enter(right, scan=scan, number=10)).status_code == 200
     freed = (await office.clerk.read(right))["recipients"][0]["golden_number"]
     assert freed == issued["recipients"][0]["golden_number"]
-    assert not (await check_file(office, pdf("mười")))["is_replaced"]
+    assert not (await check_file(office, build_plain_pdf("mười")))["is_replaced"]
     again = await office.issue(wrong)
     await office.reach("awarded", case)
     assert (await office.unit.read(f"/nominations/{case}"))["decision_number"] == again["number"]
@@ -254,21 +254,21 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     draft, (returned, signed) = await office.draft("Ma Văn Một", "Ma Văn Hai")
     await office.issue(draft)
     await office.reach("awarded", returned, signed)
-    await done(office.chairman, f"{draft}/paper-original/annulment", WHY)
+    await do_act(office.chairman, f"{draft}/paper-original/annulment", WHY)
     assert "entry_annulled" in await office.notices(office.signer, draft)
-    await done(office.signer, f"{draft}/strikes", {"nomination_id": returned, "reason": "Xem lại"})
-    await done(office.signer, f"{draft}/signature", {"secret": SECRET})
-    await done(office.clerk, f"{draft}/issue", {"secret": SECRET})
+    await do_act(office.signer, f"{draft}/strikes", {"nomination_id": returned, "reason": "Xem lại"})
+    await do_act(office.signer, f"{draft}/signature", {"secret": SECRET})
+    await do_act(office.clerk, f"{draft}/issue", {"secret": SECRET})
     await office.reach("awarded", signed)
     await office.reach("awaiting_decision", returned)
 
     here = f"/nominations/{returned}"
-    await done(office.standing, f"{here}/return", {"reason": "Thiếu xác nhận"})
-    await done(office.unit, f"{here}/resubmission", {"remark": "Đã bổ sung"})
-    unexplained = await settled(office.standing, f"{here}/appraisal", {})
-    assert code(unexplained)[1] == "pass_unexplained", "it is judged by the award's whole rules"
-    refused = await settled(office.chairman, f"{draft}/paper-original/annulment", WHY)
-    assert code(refused) == (409, "not_on_paper")
+    await do_act(office.standing, f"{here}/return", {"reason": "Thiếu xác nhận"})
+    await do_act(office.unit, f"{here}/resubmission", {"remark": "Đã bổ sung"})
+    unexplained = await send_with_retries(office.standing, f"{here}/appraisal", {})
+    assert read_problem(unexplained)[1] == "pass_unexplained", "it is judged by the award's whole rules"
+    refused = await send_with_retries(office.chairman, f"{draft}/paper-original/annulment", WHY)
+    assert read_problem(refused) == (409, "not_on_paper")
 
 
 @pytest.mark.proof
@@ -278,8 +278,8 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     await office.reach("awarded", first)
     later, (second,) = await office.draft("Hà Thị Sáu")
     renaming = {"title": "Sửa", "signer_id": "pho-chu-tich", "names": {first: "Hà Thị Sáo"}, **WHY}
-    await office.issue(f"/decisions/{await done(office.standing, f'{grant}/corrections', renaming)}")
-    case = await until(
+    await office.issue(f"/decisions/{await do_act(office.standing, f'{grant}/corrections', renaming)}")
+    case = await wait_until(
         lambda: office.unit.read(f"/nominations/{first}"), lambda found: found["subject_name"] == "Hà Thị Sáo"
     )
     assert [one["name"] for one in (await office.issue(later))["recipients"]] == ["Hà Thị Sáo"]
@@ -295,11 +295,11 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
         "dossier": [await office.unit.hand_in(kind) for kind in DOSSIER],
     }
     refused = await office.unit.act("/nominations", proposal | {"subject_name": "Lò Văn Bảy"})
-    assert code(refused) == (422, "name_not_on_record")
+    assert read_problem(refused) == (422, "name_not_on_record")
     assert "Hà Thị Sáo" in refused.json()["detail"]
     ahead = await office.unit.act("/nominations", proposal | {"achieved_from": day(2)})
-    assert code(ahead) == (422, "achievement_ahead")
-    await done(office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
+    assert read_problem(ahead) == (422, "achievement_ahead")
+    await do_act(office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
 
 
 @pytest.mark.proof
@@ -308,29 +308,29 @@ async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(site, 
     await office.issue(grant)
     await office.reach("awarded", case)
     by = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
-    late = await done(office.standing, f"{grant}/corrections", by | {"names": {case: "Hà Văn Chính"}})
+    late = await do_act(office.standing, f"{grant}/corrections", by | {"names": {case: "Hà Văn Chính"}})
     ending = by | {"nomination_ids": [case], "ground": "false_declaration"}
-    await office.issue(f"/decisions/{await done(office.standing, f'{grant}/cancellations', ending)}")
+    await office.issue(f"/decisions/{await do_act(office.standing, f'{grant}/cancellations', ending)}")
     async with httpx.AsyncClient(base_url=site.base_url, timeout=60) as browser:
         await open_as(browser, "pho-chu-tich", f"/decisions/{late}")
         page = (await browser.get(f"/decisions/{late}")).text
     assert "Không thể ký dự thảo này" in page
     assert "/signing?act=sign" not in page
     assert "printed_draft" not in page
-    await done(office.signer, f"/decisions/{late}/sending-back", WHY)
+    await do_act(office.signer, f"/decisions/{late}/sending-back", WHY)
 
 
 @pytest.mark.proof
 async def test_a_substitute_cannot_draft_for_her_own_signature(office):
     draft, cases = await office.draft("Hà Văn Mười")
-    await done(office.signer, f"{draft}/sending-back", WHY)
+    await do_act(office.signer, f"{draft}/sending-back", WHY)
     await office.reach("awaiting_decision", *cases)
     absence = {"substitute": "pho-chu-tich", "begins_on": day(), "ends_on": day(), **WHY}
     await office.standing.do("/people/so-noi-vu/absences", absence)
     body = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
     refused = await office.signer.act("/decisions", body | {"signer_id": "pho-chu-tich"})
     await office.standing.do("/people/so-noi-vu/absences/end", {})
-    assert code(refused) == (403, "drafter_cannot_sign")
+    assert read_problem(refused) == (403, "drafter_cannot_sign")
 
 
 async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(office):
@@ -340,23 +340,23 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(off
     here, by = f"/nominations/{case}", {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
 
     async def wait_for_name(name):
-        await until(lambda: office.unit.read(here), lambda found: found["subject_name"] == name)
+        await wait_until(lambda: office.unit.read(here), lambda found: found["subject_name"] == name)
 
     renaming = by | {"names": {case: "Ma Văn Bà"}}
-    correction = f"/decisions/{await done(office.standing, f'{grant}/corrections', renaming)}"
+    correction = f"/decisions/{await do_act(office.standing, f'{grant}/corrections', renaming)}"
     await office.issue(correction)
     await wait_for_name("Ma Văn Bà")
-    refused = await settled(office.signer, f"{grant}/paper-original/annulment", WHY)
-    assert code(refused) == (409, "changed_since_entry")
-    await done(office.signer, f"{correction}/paper-original/annulment", WHY)
+    refused = await send_with_retries(office.signer, f"{grant}/paper-original/annulment", WHY)
+    assert read_problem(refused) == (409, "changed_since_entry")
+    await do_act(office.signer, f"{correction}/paper-original/annulment", WHY)
     await wait_for_name("Ma Văn Ba")
-    await done(office.standing, f"{correction}/taking-back", {})
+    await do_act(office.standing, f"{correction}/taking-back", {})
 
     cancelling = by | {"nomination_ids": [case], "ground": "later_finding"}
-    cancellation = f"/decisions/{await done(office.standing, f'{grant}/cancellations', cancelling)}"
+    cancellation = f"/decisions/{await do_act(office.standing, f'{grant}/cancellations', cancelling)}"
     await office.issue(cancellation)
     await office.reach("in_recovery", case)
-    await done(office.signer, f"{cancellation}/paper-original/annulment", WHY)
+    await do_act(office.signer, f"{cancellation}/paper-original/annulment", WHY)
     await office.reach("awarded", case)
     nomination = await office.unit.read(here)
     assert nomination["recovery"] is None
@@ -382,7 +382,7 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(off
 
 async def draft_change(office, grant, path, **change):
     body = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change
-    return f"/decisions/{await done(office.standing, f'{grant}/{path}', body)}"
+    return f"/decisions/{await do_act(office.standing, f'{grant}/{path}', body)}"
 
 
 async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
@@ -393,14 +393,14 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
     title = "Hủy bỏ Quyết định số 209/QĐ-UBND"
     on_paper, signed = [await draft_change(office, grant, "cancellations", title=title, **terms) for _ in range(2)]
     old_sheet = await office.scan(await office.print_draft(on_paper))
-    await done(office.signer, f"{signed}/signature", {"secret": SECRET})
+    await do_act(office.signer, f"{signed}/signature", {"secret": SECRET})
     entry = {"number": 213, "signed_on": day(), **WHY}
-    await done(office.clerk, f"{grant}/paper-original/correction", entry)
+    await do_act(office.clerk, f"{grant}/paper-original/correction", entry)
 
-    assert code(await settled(office.clerk, f"{signed}/number", {})) == (409, "grant_changed")
-    await done(office.signer, f"{signed}/sending-back", WHY)
+    assert read_problem(await send_with_retries(office.clerk, f"{signed}/number", {})) == (409, "grant_changed")
+    await do_act(office.signer, f"{signed}/sending-back", WHY)
     refused = await office.enter(on_paper, **old_sheet)
-    assert code(refused) == (409, "draft_changed")
+    assert read_problem(refused) == (409, "draft_changed")
     assert "213/QĐ-UBND" in refused.text
     assert (await office.standing.read(on_paper))["refers_to_number"] == "213/QĐ-UBND"
     printed = text_of(await office.print_draft(on_paper))
@@ -417,7 +417,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
 
     async def wait_for(name, post):
         name_and_post = lambda found: (found["subject_name"], found["particulars"]["post"])  # noqa: E731
-        found = await until(lambda: office.unit.read(here), lambda one: name_and_post(one) == (name, post))
+        found = await wait_until(lambda: office.unit.read(here), lambda one: name_and_post(one) == (name, post))
         record = await office.unit.read(f"/subjects/{found['subject_id']}")
         assert name in repr(record)
         assert name in text_of((await office.clerk.ask(f"{grant}/drawn/money_table")).content)
@@ -427,15 +427,15 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
         for name, post in (("Ma Văn Cuối", "Trưởng khoa"), ("Ma Văn Giữa", "Phó khoa"))
     ]
     old_sheet = await office.scan(await office.print_draft(last))
-    await done(office.signer, f"{last}/preparation", {})
+    await do_act(office.signer, f"{last}/preparation", {})
     await office.issue(first)
     await wait_for("Ma Văn Giữa", "Phó khoa")
     assert (await office.signer.read(last))["paper"] is None
-    assert code(await office.enter(last, **old_sheet)) == (409, "draft_changed")
+    assert read_problem(await office.enter(last, **old_sheet)) == (409, "draft_changed")
     (replaced,) = (await office.issue(last))["recipients"]
     assert (replaced["name"], replaced["particulars"]["post"]) == ("Ma Văn Giữa", "Phó khoa")
     await wait_for("Ma Văn Cuối", "Trưởng khoa")
-    await done(office.signer, f"{last}/paper-original/annulment", WHY)
+    await do_act(office.signer, f"{last}/paper-original/annulment", WHY)
     await wait_for("Ma Văn Giữa", "Phó khoa")
 
 
@@ -443,24 +443,24 @@ async def test_a_proposal_with_empty_ids_that_is_already_there_is_reported_as_ex
     dossier = [await office.unit.hand_in(kind) for kind in DOSSIER]
     proposal = {"award_id": MERIT, "kind": "sudden", "achievement": "Chống lũ", "dossier": dossier}
     proposal |= {"subject_id": "", "round_id": ""}
-    await done(office.unit, "/nominations", proposal)
-    assert code(await settled(office.unit, "/nominations", proposal)) == (409, "already_proposed")
+    await do_act(office.unit, "/nominations", proposal)
+    assert read_problem(await send_with_retries(office.unit, "/nominations", proposal)) == (409, "already_proposed")
 
 
 async def test_an_open_complaint_is_answered_before_the_entry_is_annulled(office):
     draft, (case,) = await office.draft("Ma Văn Bốn")
     await office.issue(draft)
     await office.reach("awarded", case)
-    await done(office.unit, f"/nominations/{case}/complaint", {"reason": "Sai tên"})
-    refused = await settled(office.clerk, f"{draft}/paper-original/annulment-request", WHY)
-    assert code(refused) == (409, "nomination_built_on_entry")
+    await do_act(office.unit, f"/nominations/{case}/complaint", {"reason": "Sai tên"})
+    refused = await send_with_retries(office.clerk, f"{draft}/paper-original/annulment-request", WHY)
+    assert read_problem(refused) == (409, "nomination_built_on_entry")
 
 
 async def test_publishing_is_undone_and_done_again_and_a_model_follows(office, site):
     draft, (case,) = await office.draft("Ma Văn Năm")
     lookup_code = (await office.issue(draft, publish=True))["code"]
     await office.reach("awarded", case)
-    model = await done(office.standing, "/exemplars", {"nomination_id": case, "title": "Cứu hộ", "sector": "health"})
+    model = await do_act(office.standing, "/exemplars", {"nomination_id": case, "title": "Cứu hộ", "sector": "health"})
 
     async def where_public():
         file = await office.client.get(f"{API}/published/{lookup_code}/paper")
@@ -469,11 +469,11 @@ async def test_publishing_is_undone_and_done_again_and_a_model_follows(office, s
         return file.is_success, listed, linked
 
     assert await where_public() == (True, True, True)
-    await done(office.clerk, f"{draft}/unpublishing", WHY)
+    await do_act(office.clerk, f"{draft}/unpublishing", WHY)
     assert await where_public() == (False, False, False)
     assert (await office.client.get(f"{API}/verify/{lookup_code}")).is_success
-    assert code(await settled(office.clerk, f"{draft}/unpublishing", WHY)) == (409, "not_published")
-    await done(office.clerk, f"{draft}/publishing", {})
+    assert read_problem(await send_with_retries(office.clerk, f"{draft}/unpublishing", WHY)) == (409, "not_published")
+    await do_act(office.clerk, f"{draft}/publishing", {})
     assert await where_public() == (True, True, True)
 
 
@@ -504,7 +504,7 @@ async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(offi
     assert len(pages) == 2 * len(photograph(old))
     assert (await browser.get(pages[-1])).headers["content-type"] == "image/png"
 
-    await done(office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
+    await do_act(office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
     refused = await confirm(browser, reviewed)
     assert refused.status_code == 409
     assert "không còn tên Ma Thị Bảy" in read_page(refused.text).words
@@ -521,9 +521,9 @@ async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(offi
 
 async def test_without_a_print_a_change_during_the_review_is_shown_again(office, browser):
     draft, _ = await office.draft("Ma Văn Tám")
-    reviewed = await review(browser, draft, pdf("printed elsewhere"), number="808")
+    reviewed = await review(browser, draft, build_plain_pdf("printed elsewhere"), number="808")
     assert "chưa in bản nào" in read_page(reviewed.text).words
-    await done(office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
+    await do_act(office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
     again = await confirm(browser, reviewed)
     assert "Dự thảo vừa thay đổi" in read_page(again.text).words
     assert (await confirm(browser, again)).status_code == 303

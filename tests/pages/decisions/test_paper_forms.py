@@ -30,9 +30,9 @@ def populated(populated: Registrar) -> Registrar:
     return populated
 
 
-def _ballot(there: Registrar) -> Ballot:
+def _ballot(registrar: Registrar) -> Ballot:
     """Yes to one flag at most, and two certificates chosen out of three."""
-    rule = there.rulebook.award(FLAG).bloc_ballot
+    rule = registrar.rulebook.award(FLAG).bloc_ballot
     capped = replace(rule, quota=1, caps_yes=True)
     chosen = replace(rule, quota=2, form=PaperForm.CHOOSE, secrecy_least=3)
     slate = tuple(
@@ -40,7 +40,7 @@ def _ballot(there: Registrar) -> Ballot:
     )
     voters = (Voter("so-nong-nghiep", "Sở Nông nghiệp"),)
     return replace(
-        there.ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
+        registrar.ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
         rules=(AwardBallotRule(FLAG, capped), AwardBallotRule(MERIT, chosen)),
     )
 

@@ -15,9 +15,9 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting import sitting
 from suyton.wording import Wording
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.files import text_of
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
@@ -219,8 +219,8 @@ async def test_the_template_in_use_is_there_to_begin_another_from(visitor):
 
 
 def test_what_a_sitting_recommends_is_submitted_to_the_chairman(sqlite_database):
-    settle(sqlite_database)
-    there = Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    set_up_province(sqlite_database)
+    there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     merit = "provincial_certificate_of_merit"
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)

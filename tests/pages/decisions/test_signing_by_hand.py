@@ -5,7 +5,7 @@ import pytest
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from suyton.domain.decision.procedure import DecisionStage
 from tests.api.decisions.test_signing_batches import drafted
-from tests.pages.hands import Hand, hand
+from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 
@@ -13,7 +13,7 @@ from tests.support.not_run import needs_chromium
 @pytest.mark.timeout(120)
 async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(played, caller, browser):
     first, _, last = await drafted(caller, "chu-tich", "chu-tich", "chu-tich")
-    async with hand(browser, played.base_url, "chu-tich") as chairman:
+    async with open_browser_as(browser, played.base_url, "chu-tich") as chairman:
         for decision in (first, last):
             await chairman.open(f"/signing?decision_id={decision}")
             await chairman.assert_sees("Sửa đổi")
@@ -26,7 +26,7 @@ async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_eac
         await chairman.follow("Làm tiếp")
         await chairman.do("send_back", {"reason": "Thử xong"})
         await chairman.assert_sees("Không có văn bản nào chờ ký")
-    async with hand(browser, played.base_url, "van-thu") as clerk:
+    async with open_browser_as(browser, played.base_url, "van-thu") as clerk:
         await clerk.open("/signing")
         await clerk.follow("xem lại trước")
         await confirm(clerk, KEY_PASSWORD, "Ban hành")

@@ -21,9 +21,18 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
-from tests.api.callers import API, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
+from tests.api.callers import (
+    API,
+    MERIT,
+    ApiClient,
+    Json,
+    format_days_ahead,
+    make_unique_key,
+    read_problem,
+    sign_in_client,
+)
 from tests.fixtures.province import get_this_year
-from tests.fixtures.service import running
+from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page
 from tests.support.not_run import needs_itext, needs_poppler
@@ -119,7 +128,7 @@ async def province(tmp_path):
     """A service that began empty, with a province whose vice-chairman may sign."""
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path, fill=Database.migrate, real_papers=True) as service,
+        run_service(server.client, tmp_path, fill=Database.migrate, real_papers=True) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as api,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
@@ -177,7 +186,7 @@ async def enter_certificates(province: Province, root: Authority, issuer: Author
 
 
 async def enter_authority_file(province: Province, name: str, content: bytes) -> None:
-    headers = (await province.person(ADMINISTRATOR)).headers | {"Idempotency-Key": fresh_key()}
+    headers = (await province.person(ADMINISTRATOR)).headers | {"Idempotency-Key": make_unique_key()}
     answer = await province.api.post(
         f"{API}/certificates/authorities", files={"file": (name, content)}, headers=headers
     )
@@ -187,7 +196,7 @@ async def enter_authority_file(province: Province, name: str, content: bytes) ->
 async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
     """Have these units nominate themselves and the bloc endorse them; return the nominations."""
     leader, *others = UNITS
-    opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": in_days(10)}
+    opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": format_days_ahead(10)}
     round_id = await province.do(leader, "/rounds", opening)
     path, nominations = f"/rounds/{round_id}", []
     for unit in units:
@@ -201,7 +210,7 @@ async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
         check = score | {"by_unit_id": checker, "reason": "Đúng theo minh chứng."}
         await province.do(checker, f"{path}/cross-checks", check)
     await province.do(leader, f"{path}/adoption", {"finals": scores})
-    await province.do(leader, f"{path}/ballot", {"closes_at": in_days(1)})
+    await province.do(leader, f"{path}/ballot", {"closes_at": format_days_ahead(1)})
     await vote_yes(province, tuple(UNITS), path, nominations)
     await province.wait_for("acclaimed", *nominations)
     minutes = await (await province.person(leader)).hand_in("selection_minutes")
@@ -214,10 +223,10 @@ async def pass_council(province: Province, nominations: list[str]) -> None:
     for one in nominations:
         await province.do(OFFICER, f"/nominations/{one}/appraisal", {"remark": "Đủ điều kiện."})
     await province.wait_for("awaiting_council", *nominations)
-    calling = {"council_id": COUNCIL, "meets_at": in_days(0.001), "nomination_ids": nominations}
+    calling = {"council_id": COUNCIL, "meets_at": format_days_ahead(0.001), "nomination_ids": nominations}
     path = f"/sittings/{await province.do(SECRETARY, '/sittings', calling)}"
     await province.wait_for("in_council", *nominations)
-    presence = {"present": MEMBERS, "closes_at": in_days(1), "postpone_to": in_days(7)}
+    presence = {"present": MEMBERS, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
     await province.do(SECRETARY, f"{path}/presence", presence)
     await vote_yes(province, MEMBERS, path, nominations)
     await province.wait_for("awaiting_decision", *nominations)
@@ -362,7 +371,7 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
     weak = itext.sign(prepared, keys[SIGNATURE], box, certify=2, digest="SHA-1")
     document = await province.upload(SIGNER, "signed_paper", weak)
     refusal = await province.act(SIGNER, f"{decision}/signature", {"document": document})
-    assert code(refusal) == (422, "weak_digest")
+    assert read_problem(refusal) == (422, "weak_digest")
     page_text = words_of(await verify_file(province, "/verify", weak))
     assert "thuật toán không còn an toàn" in page_text
     assert "Nội dung đã ký còn nguyên vẹn" in page_text
@@ -435,7 +444,7 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
     await province.do("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
     refusal = await province.act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
-    assert code(refusal) == (409, "draft_changed")
+    assert read_problem(refusal) == (409, "draft_changed")
     assert "Sở Xây dựng is no longer named" in refusal.text
 
     second_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
@@ -452,7 +461,7 @@ async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_bac
     decision = await bring_to_signer(province)
     await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
     with patch("suyton.adapters.documents.signing.checker.SignedFile", side_effect=MemoryError):
-        assert code(await province.act(CLERK, f"{decision}/number", {})) == (503, "checker_busy")
+        assert read_problem(await province.act(CLERK, f"{decision}/number", {})) == (503, "checker_busy")
 
     now = datetime.now(UTC)
     issuer.revoke(keys[SIGNATURE], now - timedelta(days=1))
@@ -460,6 +469,6 @@ async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_bac
 
     for act, body in ("number", {}), ("issue", {"secret": PIN}):
         refusal = await province.act(CLERK, f"{decision}/{act}", body)
-        assert code(refusal) == (409, "earlier_signature_invalid")
+        assert read_problem(refusal) == (409, "earlier_signature_invalid")
     await province.do(SIGNER, f"{decision}/sending-back", {"reason": "Chứng thư đã bị thu hồi."})
     assert not (await province.read(CLERK, decision))["number"]

@@ -35,25 +35,25 @@ def province(sqlite_database):
     return Registrar.begin(sqlite_database)
 
 
-def set_parent(there, parent_id, actor=None):
-    act = there.act(actor or there.actor("quan-tri"))
-    there.database.units.set_unit_parent(CHILD, parent_id, act.actor, act.key, act.at)
+def set_parent(registrar, parent_id, actor=None):
+    act = registrar.act(actor or registrar.actor("quan-tri"))
+    registrar.database.units.set_unit_parent(CHILD, parent_id, act.actor, act.key, act.at)
 
 
-def as_in_1_1(there, login):
+def as_in_1_1(registrar, login):
     """Return the parent's officer as version 1.1 saw them: with the child's role as if it were their own."""
-    return replace(there.actor(login), appointments=(Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO),))
+    return replace(registrar.actor(login), appointments=(Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO),))
 
 
-def list_exceptions(there, kind):
-    now = there.act(None).at
+def list_exceptions(registrar, kind):
+    now = registrar.act(None).at
     years = {now.astimezone(HANOI).year, (now - timedelta(days=1)).astimezone(HANOI).year}
-    found = (find_procedure_departures(there.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
+    found = (find_procedure_departures(registrar.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
     return [one for year in found for one in year.load_page(None, limit=500).items if one.kind == kind]
 
 
-def list_actor_violations(there):
-    found = list_violations(there.database)
+def list_actor_violations(registrar):
+    found = list_violations(registrar.database)
     return [(one.invariant, one.subject) for one in found if one.invariant in {"two_accounts", "visibility"}]
 
 
@@ -78,27 +78,27 @@ def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(provi
     assert {account_id for _, account_id in readers.list_discipline_record_readers(CHILD)} == {MEMBER, OUTSIDER}
 
 
-def check_tasks_and_acts_of_parents(there):
-    round_ = there.round("vhxh", 2023, "truong-khoi")
-    case = there.proposed(round_, CHILD, FLAG)
+def check_tasks_and_acts_of_parents(registrar):
+    round_ = registrar.round("vhxh", 2023, "truong-khoi")
+    case = registrar.proposed(round_, CHILD, FLAG)
     for parent_id, has_say in ((OUTSIDER, True), (MEMBER, False)):
-        set_parent(there, parent_id)
-        tasks = there.database.records.list_user_tasks(there.actor(parent_id), there.now)
+        set_parent(registrar, parent_id)
+        tasks = registrar.database.records.list_user_tasks(registrar.actor(parent_id), registrar.now)
         assert any(task.scope_id == CHILD for task in tasks) is has_say
-        round_ = there.done(round_, SubmitSelfScore(as_in_1_1(there, parent_id), CHILD, Decimal(10)))
-        assert list_actor_violations(there) == ([] if has_say else [("two_accounts", round_.chain)])
-        round_ = there.record_and_reload(forget_scores(there, round_))
-    there.done(case, Withdraw(as_in_1_1(there, MEMBER), "Rút"))
-    assert list_actor_violations(there) == [("two_accounts", round_.chain), ("two_accounts", case.chain)]
-    listed = list_exceptions(there, "by_parent")
+        round_ = registrar.done(round_, SubmitSelfScore(as_in_1_1(registrar, parent_id), CHILD, Decimal(10)))
+        assert list_actor_violations(registrar) == ([] if has_say else [("two_accounts", round_.chain)])
+        round_ = registrar.record_and_reload(forget_scores(registrar, round_))
+    registrar.done(case, Withdraw(as_in_1_1(registrar, MEMBER), "Rút"))
+    assert list_actor_violations(registrar) == [("two_accounts", round_.chain), ("two_accounts", case.chain)]
+    listed = list_exceptions(registrar, "by_parent")
     assert [one.details["inherited_from"] for one in listed] == [MEMBER, MEMBER, OUTSIDER]
     assert listed[0].name == case.honoured_name
 
 
-def forget_scores(there, round_):
+def forget_scores(registrar, round_):
     """Let the child's task to score recur."""
-    request = SubmitSelfScore(there.actor(CHILD), CHILD, Decimal(1))
-    step = request.validate_and_apply(round_, there.act(request.actor), there.rulebook)
+    request = SubmitSelfScore(registrar.actor(CHILD), CHILD, Decimal(1))
+    step = request.validate_and_apply(round_, registrar.act(request.actor), registrar.rulebook)
     return replace(step, state=replace(step.state, scores=tuple(line.unscored for line in round_.scores)))
 
 
@@ -135,16 +135,16 @@ def test_a_role_gained_through_a_parent_is_reported_even_after_the_parent_is_rem
     assert list_actor_violations(province) == [("two_accounts", f"unit:{CHILD}")]
 
 
-def test_a_count_that_its_authors_substitute_confirmed_is_reported(there):
-    case = there.database.records.get_nomination("2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
-    sitting, _ = there.convene("s-paper", [there.appraise(case)])
-    secretary, present = there.actor("thu-ky"), tuple(seat.account_id for seat in sitting.voting)
+def test_a_count_that_its_authors_substitute_confirmed_is_reported(registrar):
+    case = registrar.database.records.get_nomination("2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
+    sitting, _ = registrar.convene("s-paper", [registrar.appraise(case)])
+    secretary, present = registrar.actor("thu-ky"), tuple(seat.account_id for seat in sitting.voting)
     votes = (PaperVotes(case.id, sitting.members),)
-    sitting = there.done(sitting, EnterPaperCount(secretary, LONG_AGO, sitting.members, votes, present, 0, FILE))
+    sitting = registrar.done(sitting, EnterPaperCount(secretary, LONG_AGO, sitting.members, votes, present, 0, FILE))
     held = tuple(replace(one, in_place_of=secretary.account_id) for one in secretary.appointments)
-    substitute = replace(there.actor(MEMBER), appointments=held)
-    there.done(sitting, ConfirmPaperCount(substitute, sitting.paper_counts[0].ballot_id))
-    assert list_actor_violations(there) == [("two_accounts", sitting.chain)]
+    substitute = replace(registrar.actor(MEMBER), appointments=held)
+    registrar.done(sitting, ConfirmPaperCount(substitute, sitting.paper_counts[0].ballot_id))
+    assert list_actor_violations(registrar) == [("two_accounts", sitting.chain)]
 
 
 async def test_the_history_and_the_notices_name_the_parent(visitor, populated):

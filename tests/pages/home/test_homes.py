@@ -63,10 +63,10 @@ async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
     assert falling.rindex("Ban Dân tộc") > falling.index("Trường Cao đẳng")
 
 
-async def test_a_renamed_units_cases_are_found_by_every_name(there, tmp_path):
+async def test_a_renamed_units_cases_are_found_by_every_name(registrar, tmp_path):
     name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
-    there.database.units.rename_unit("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
-    own = await build_app(there.database, tmp_path)
+    registrar.database.units.rename_unit("so-y-te", name, registrar.actor("so-noi-vu"), "r-1", registrar.now)
+    own = await build_app(registrar.database, tmp_path)
     async with visit(own) as visitor:
         await sign_in(visitor, "so-noi-vu")
         for text in ("so y te", "suc khoe"):
@@ -171,8 +171,8 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
     assert tasks[-1]["subject"] == case.chain
 
 
-async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, there):
-    records, secretary = there.database.records, there.actor("thu-ky")
+async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, registrar):
+    records, secretary = registrar.database.records, registrar.actor("thu-ky")
     sitting = next(one for one in records.list_open_sittings(EVERYTHING) if one.stage == "convened")
     for days_before, has_task in ((2, False), (0, True)):
         tasks = records.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))

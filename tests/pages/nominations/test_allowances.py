@@ -6,7 +6,7 @@ from api.services.acts.openings import CaseOpener
 from api.services.queries.briefings import load_briefings
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
 from suyton.domain.decision.decision import build_recipients
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
@@ -65,7 +65,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     third = {"award_id": MERIT, "year": YEAR, "subject_kind": "individual", "subject_name": "Kim Văn Ba"}
     (status,) = (await officer.do("/allowances/preview", third))["items"]
     assert (status["used"], status["size"], status["needs_reason"]) == (2, 1, True)
-    assert code(await officer.act("/nominations", third | {"dossier": body["dossier"]})) == (
+    assert read_problem(await officer.act("/nominations", third | {"dossier": body["dossier"]})) == (
         409,
         "allowance_reason_needed",
     )

@@ -13,7 +13,7 @@ from tests.fixtures.browser import PATIENCE_MS, window
 from tests.pages.page_reading import open_page, read_page, send, without_papers
 from tests.pages.signing_in import enter, open_as, sign_in
 from tests.support.not_run import needs_chromium
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNIT = "ban-dan-toc"
 FORM = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden"
@@ -82,7 +82,7 @@ async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(pag
     await wait_for_status(page, "Đã lưu nháp")
     await page.context.set_offline(True)
     await type_into(page, "summary", "Bản sau")
-    await choose_files(page, REPORT, report=pdf())
+    await choose_files(page, REPORT, report=build_plain_pdf())
     await wait_for_status(page, "Chưa lưu được")
     async with page.expect_event("dialog") as warning:
         await page.close(run_before_unload=True)
@@ -122,7 +122,7 @@ async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_
     newer = await page.context.new_page()
     await newer.goto(page.url)
     await type_into(newer, "summary", "Bản sau")
-    await choose_files(newer, REPORT, report=pdf())
+    await choose_files(newer, REPORT, report=build_plain_pdf())
     await wait_for_status(newer, "Đã lưu nháp")
     saved = list_drafts()
 
@@ -136,12 +136,12 @@ async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_
 
 @needs_chromium
 async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page, list_drafts):
-    await choose_files(page, REPORT, empty=b"", first=pdf())
+    await choose_files(page, REPORT, empty=b"", first=build_plain_pdf())
     await wait_for_status(page, "Đã lưu nháp")
     await type_into(page, "summary", "Cứu ba người")
     await wait_for_status(page, "Đã lưu nháp")
     await expect(page.locator("#papers")).to_contain_text("Không nhận “empty.pdf”")
-    await choose_files(page, REPORT, second=pdf() + b"\n", third=pdf() + b"\n\n")
+    await choose_files(page, REPORT, second=build_plain_pdf() + b"\n", third=build_plain_pdf() + b"\n\n")
     await page.get_by_label("second.pdf").uncheck()
     await wait_for_status(page, "Đã lưu nháp")
     assert [one.name for one in list_drafts()[0].papers] == ["first.pdf", "third.pdf"]
@@ -174,7 +174,11 @@ async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(
     url = f"/nominations/{case.id}"
     await sign_in(visitor, "so-y-te")
     older, newer = [(await open_page(visitor, url)).form("resubmit") for _ in range(2)]
-    files = [(LETTER, ("a.pdf", b"")), (REPORT, ("b.pdf", pdf())), (REPORT, ("c.pdf", pdf() + b"\n"))]
+    files = [
+        (LETTER, ("a.pdf", b"")),
+        (REPORT, ("b.pdf", build_plain_pdf())),
+        (REPORT, ("c.pdf", build_plain_pdf() + b"\n")),
+    ]
     files.append((REPORT, ("d.pdf", b"")))
     answer = await visitor.post(newer.action, data=without_papers(newer.untouched) | {"review": "keep"}, files=files)
     assert all(f"Không nhận “{name}”" in read_page(answer.text).form("resubmit").text for name in ("a.pdf", "d.pdf"))

@@ -48,28 +48,28 @@ def cases(populated: Registrar) -> dict[NominationStage, str]:
     }
 
 
-def _further(there: Registrar) -> list[Nomination]:
+def _further(registrar: Registrar) -> list[Nomination]:
     """Those that the filled province has at no other place."""
     units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
-    there.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
-    balloting, slated = there.put_to_vote("kinh-te", 2023, units[0], [(one, MERIT) for one in units])
-    there.voted(balloting, units)
-    there.counted(balloting)
-    acclaimed, another, third = (there.process(one, _A.ACCLAIM) for one in slated)
-    appraised = there.appraise(there.process(another, _A.REPORT))
-    recommended = there.process(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
+    registrar.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
+    balloting, slated = registrar.put_to_vote("kinh-te", 2023, units[0], [(one, MERIT) for one in units])
+    registrar.voted(balloting, units)
+    registrar.counted(balloting)
+    acclaimed, another, third = (registrar.process(one, _A.ACCLAIM) for one in slated)
+    appraised = registrar.appraise(registrar.process(another, _A.REPORT))
+    recommended = registrar.process(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
     awarded = replace(third, stage=_S.AWARDED)
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
     lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
-    made = there.done(lost, Complain(there.actor(lost.unit_id), "Kiểm phiếu sai"))
+    made = registrar.done(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
     asked = replace(third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0)
     return [
-        there.process(asked, _A.RECOMMEND),
-        there.done(made, AnswerComplaint(there.actor("so-noi-vu"), upheld=True, reason="Đúng")),
+        registrar.process(asked, _A.RECOMMEND),
+        registrar.done(made, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")),
         acclaimed,
         recommended,
-        there.process(awarded, _A.CANCEL),
-        there.moved(alone, _A.PROPOSE, there.act(there.actor(alone.unit_id))),
+        registrar.process(awarded, _A.CANCEL),
+        registrar.moved(alone, _A.PROPOSE, registrar.act(registrar.actor(alone.unit_id))),
     ]
 
 

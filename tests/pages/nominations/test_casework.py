@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as
 from tests.support.in_process import build_app, visit
@@ -17,8 +17,8 @@ COLLEAGUE = "so-xay-dung"
 
 
 @pytest.fixture
-async def client(there, tmp_path):
-    async with visit(await build_app(there.database, tmp_path / "store")) as client:
+async def client(registrar, tmp_path):
+    async with visit(await build_app(registrar.database, tmp_path / "store")) as client:
         yield client
 
 
@@ -42,21 +42,21 @@ async def list_ids(caller, whose):
     return [one["id"] for one in await caller.read_list("/nominations", officer=whose)]
 
 
-def list_notice_codes(there, login):
-    notices = there.database.records.list_notices(there.actor(login), there.now + timedelta(days=1)).items
+def list_notice_codes(registrar, login):
+    notices = registrar.database.records.list_notices(registrar.actor(login), registrar.now + timedelta(days=1)).items
     return [one.code for one in notices if one.code.startswith("dossier_")]
 
 
-async def test_a_dossier_is_given_taken_over_and_released(there, office, colleague):
+async def test_a_dossier_is_given_taken_over_and_released(registrar, office, colleague):
     before = await office.read(CASE), await office.read(f"{CASE}/history")
     await office.do(f"{CASE}/officer", {"officer_id": COLLEAGUE})
     assert (await list_ids(colleague, "mine"), await list_ids(office, "mine")) == ([ID], [])
     assert ID not in await list_ids(office, "unassigned")
 
-    assert code(await office.act(f"{CASE}/officer", {})) == (409, "dossier_taken")
+    assert read_problem(await office.act(f"{CASE}/officer", {})) == (409, "dossier_taken")
     await office.do(f"{CASE}/officer", {"instead_of": COLLEAGUE})
-    assert list_notice_codes(there, COLLEAGUE) == ["dossier_taken_away", "dossier_given"]
-    assert list_notice_codes(there, "so-noi-vu") == []
+    assert list_notice_codes(registrar, COLLEAGUE) == ["dossier_taken_away", "dossier_given"]
+    assert list_notice_codes(registrar, "so-noi-vu") == []
 
     await office.do(f"{CASE}/officer-release", {})
     assert ID in await list_ids(office, "unassigned")
@@ -64,25 +64,25 @@ async def test_a_dossier_is_given_taken_over_and_released(there, office, colleag
     assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
     # Stale forms and undo go by the case's own revision and entries.
     assert (await office.read(CASE), await office.read(f"{CASE}/history")) == before
-    assert list(there.database.records.find_broken_audit_links()) == []
+    assert list(registrar.database.records.find_broken_audit_links()) == []
 
 
-async def test_only_officers_give_and_get_open_dossiers(client, there, office):
+async def test_only_officers_give_and_get_open_dossiers(client, registrar, office):
     for account in ("van-thu", "nobody"):
-        assert code(await office.act(f"{CASE}/officer", {"officer_id": account})) == (422, "not_a_colleague")
+        assert read_problem(await office.act(f"{CASE}/officer", {"officer_id": account})) == (422, "not_a_colleague")
     awarded = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag/officer"
-    assert code(await office.act(awarded, {})) == (409, "no_work_left")
+    assert read_problem(await office.act(awarded, {})) == (409, "no_work_left")
     unit = await sign_in_client(client, "so-van-hoa")
-    assert code(await unit.act(f"{CASE}/officer", {})) == (403, "not_authorised")
+    assert read_problem(await unit.act(f"{CASE}/officer", {})) == (403, "not_authorised")
 
     await office.do(f"{CASE}/officer", {})
     assert "casework" not in str(await unit.read_list("/history"))
     assert "Người thụ lý" not in (await open_as(client, "so-van-hoa", CASE)).words
 
 
-async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, there, office):
+async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, registrar, office):
     await office.do(f"{CASE}/officer", {})
-    today = there.now.astimezone(HANOI).date()
+    today = registrar.now.astimezone(HANOI).date()
     days = {"begins_on": today.isoformat(), "ends_on": (today + timedelta(days=2)).isoformat()}
     await office.do("/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days)
     substitute = await sign_in_client(client, "so-y-te")
@@ -105,11 +105,11 @@ async def test_an_office_of_one_is_not_asked(client):
     assert "take_dossier" not in (await open_as(client, "so-noi-vu", CASE)).acts
 
 
-async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, there, colleague):
+async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, registrar, colleague):
     page = await open_as(client, "so-noi-vu", CASE)
     for _ in range(2):
         assert (await send(client, page.form("take_dossier"), {})).status_code == 303
-    assert len(there.database.records.list_chain_entries(f"casework:{ID}")) == 1
+    assert len(registrar.database.records.list_chain_entries(f"casework:{ID}")) == 1
     assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
     assert "Người thụ lý: " in (await open_page(client, "/tasks")).words
     lists = ("/tasks?only=named", "/nominations?officer=mine", "/tasks?only=unassigned")
@@ -131,5 +131,5 @@ async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client
     assert "chờ tôi xử lý" in (await open_as(client, COLLEAGUE, CASE)).words
 
 
-async def test_the_administrators_recent_steps_name_the_person(client, there, colleague):
-    assert there.actor(COLLEAGUE).name in (await open_as(client, "quan-tri", "/recent")).words
+async def test_the_administrators_recent_steps_name_the_person(client, registrar, colleague):
+    assert registrar.actor(COLLEAGUE).name in (await open_as(client, "quan-tri", "/recent")).words

@@ -8,7 +8,7 @@ from sqlalchemy import text
 from suyton.adapters.persistence.queries.copies import select_possible_copies
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.nomination.procedure import NominationAct
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import blank_nomination
 from tests.factories.populated import MERIT, TO_REPORT
 from tests.factories.registrar import PAPER, pack_of
@@ -22,40 +22,40 @@ def build_paper(kind, digit):
     return replace(PAPER, kind=kind, sha256=digit * 64)
 
 
-def propose(there, unit, year, summary, *papers):
-    act = there.act(there.actor(unit), "", *papers)
-    blank = blank_nomination(f"{year}.vhxh", unit, MERIT, act.at, unit_name=unit, **pack_of(there.rulebook))
+def propose(registrar, unit, year, summary, *papers):
+    act = registrar.act(registrar.actor(unit), "", *papers)
+    blank = blank_nomination(f"{year}.vhxh", unit, MERIT, act.at, unit_name=unit, **pack_of(registrar.rulebook))
     case = replace(blank, id=f"{blank.id}.{act.key}", year=year, summary=summary)
-    return there.moved(case, NominationAct.PROPOSE, act)
+    return registrar.moved(case, NominationAct.PROPOSE, act)
 
 
-def list_copies(there, case):
-    found = there.database.copies.list_possible_copies(case, EVERYTHING)
+def list_copies(registrar, case):
+    found = registrar.database.copies.list_possible_copies(case, EVERYTHING)
     return {(one.case.unit_id, one.case.year, one.has_same_report, one.has_same_summary) for one in found}
 
 
-def test_copies_are_found_in_other_units_and_earlier_years(there):
+def test_copies_are_found_in_other_units_and_earlier_years(registrar):
     report, listed = build_paper("achievement_report", "1"), build_paper("proposal_list", "2")
     minutes = build_paper("selection_minutes", "3")
-    case = propose(there, "so-y-te", 2024, SUMMARY, report, listed, minutes)
-    propose(there, "so-y-te", 2024, SUMMARY, report)
-    propose(there, "so-giao-duc", 2024, SUMMARY, report, listed)
-    propose(there, "so-lao-dong", 2024, "", minutes)
-    assert list_copies(there, case) == set()
+    case = propose(registrar, "so-y-te", 2024, SUMMARY, report, listed, minutes)
+    propose(registrar, "so-y-te", 2024, SUMMARY, report)
+    propose(registrar, "so-giao-duc", 2024, SUMMARY, report, listed)
+    propose(registrar, "so-lao-dong", 2024, "", minutes)
+    assert list_copies(registrar, case) == set()
 
-    propose(there, "so-y-te", 2023, SUMMARY.upper().replace("2023", "2022"))
-    propose(there, "ban-dan-toc", 2024, "", report)
-    assert list_copies(there, case) == {("so-y-te", 2023, False, True), ("ban-dan-toc", 2024, True, False)}
-
-
-def test_a_stock_phrase_is_no_copy(there):
-    first, _ = (propose(there, unit, 2024, "Hoàn thành xuất sắc nhiệm vụ.") for unit in ("so-y-te", "ban-dan-toc"))
-    assert list_copies(there, first) == set()
+    propose(registrar, "so-y-te", 2023, SUMMARY.upper().replace("2023", "2022"))
+    propose(registrar, "ban-dan-toc", 2024, "", report)
+    assert list_copies(registrar, case) == {("so-y-te", 2023, False, True), ("ban-dan-toc", 2024, True, False)}
 
 
-def test_the_search_scans_no_table(there):
-    case = propose(there, "so-y-te", 2024, SUMMARY, build_paper("achievement_report", "1"))
-    engine = there.database.engine
+def test_a_stock_phrase_is_no_copy(registrar):
+    first, _ = (propose(registrar, unit, 2024, "Hoàn thành xuất sắc nhiệm vụ.") for unit in ("so-y-te", "ban-dan-toc"))
+    assert list_copies(registrar, first) == set()
+
+
+def test_the_search_scans_no_table(registrar):
+    case = propose(registrar, "so-y-te", 2024, SUMMARY, build_paper("achievement_report", "1"))
+    engine = registrar.database.engine
     query = select_possible_copies(case, EVERYTHING).compile(engine, compile_kwargs={"literal_binds": True})
     with engine.connect() as connection:
         plan = [row[-1] for row in connection.execute(text(f"EXPLAIN QUERY PLAN {query}"))]
@@ -81,4 +81,4 @@ async def test_the_api_gives_the_hint_to_the_standing_body_alone(visitor, copied
     (hint,) = await office.read_list(path)
     assert "ban-dan-toc" in hint["nomination_id"]
     assert hint["has_same_summary"]
-    assert code(await unit.ask(path)) == (403, "not_authorised")
+    assert read_problem(await unit.ask(path)) == (403, "not_authorised")

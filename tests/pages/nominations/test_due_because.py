@@ -1,10 +1,10 @@
 """Wherever a due date is shown, the clause it rests on stands beside it."""
 
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.nominations.test_case_page import text
 from tests.pages.signing_in import sign_in
 
-BOOK = rule_packs().select_rulebook_for_year(2023)
+BOOK = load_rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
 SIGNING = BOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"

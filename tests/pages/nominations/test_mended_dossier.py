@@ -23,17 +23,17 @@ def files(app):
     }
 
 
-def send_again(there, unit_id, *dossiers):
+def send_again(registrar, unit_id, *dossiers):
     """Have a case of the unit returned and sent again once for each dossier."""
-    case = there.proposed(there.database.records.get_round("2024.vhxh"), unit_id, MERIT)
+    case = registrar.proposed(registrar.database.records.get_round("2024.vhxh"), unit_id, MERIT)
     for papers in dossiers:
-        case = there.done(case, ReturnForSupplement(there.actor("pho-khoi"), "Thiếu số liệu", (REPORT,)))
-        case = there.done(case, Resubmit(there.actor(unit_id), dossier=papers, remark="Đã thêm số liệu"))
+        case = registrar.done(case, ReturnForSupplement(registrar.actor("pho-khoi"), "Thiếu số liệu", (REPORT,)))
+        case = registrar.done(case, Resubmit(registrar.actor(unit_id), dossier=papers, remark="Đã thêm số liệu"))
     return case
 
 
-def list_versions(there, case, files):
-    versions = sort_dossier_versions(case, there.database.records.list_chain_entries(case.chain))
+def list_versions(registrar, case, files):
+    versions = sort_dossier_versions(case, registrar.database.records.list_chain_entries(case.chain))
     return [[name for name, file in files.items() if file in some] for some in (versions.current, versions.replaced)]
 
 

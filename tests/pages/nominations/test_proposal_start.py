@@ -19,11 +19,11 @@ from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.procedure import Act
 from suyton.papers.merits import format_merit_citation
 from suyton.papers.submission_letter import format_achievement_period
-from tests.api.callers import MERIT, code, sign_in_client
+from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.pages.page_reading import open_page, read_page, without_papers
 from tests.pages.signing_in import open_as
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNIT = "ban-dan-toc"
 OWN_MERIT = "Đã dũng cảm cứu ba người trong lũ"
@@ -55,7 +55,7 @@ async def find_form_url(visitor, name):
 
 
 async def send_form(visitor, form, typed):
-    files = {name: ("a.pdf", pdf(), "application/pdf") for name in form.fields if name.startswith("paper:")}
+    files = {name: ("a.pdf", build_plain_pdf(), "application/pdf") for name in form.fields if name.startswith("paper:")}
     return await visitor.post(form.action, data=without_papers(form.untouched) | TYPED | typed, files=files)
 
 
@@ -130,7 +130,7 @@ async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, propose
 async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
     unit = await sign_in_client(visitor, UNIT)
     body = await unit.sudden_proposal(UNIT, "Chở đò")
-    assert code(await unit.act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")
+    assert read_problem(await unit.act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")
     await unit.do("/nominations", body | {"merit": OWN_MERIT}, 201)
     (case,) = proposed.values()
     assert (await unit.read(f"/nominations/{case.id}"))["merit"] == OWN_MERIT

@@ -14,7 +14,7 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.samples import store
 from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNIT = "ban-dan-toc"
 
@@ -83,7 +83,7 @@ async def test_everything_missing_is_reported_at_once_and_the_proposal_is_review
     assert papers
     assert not recorded.last
 
-    files = {link.removeprefix("#propose-"): ("a.pdf", pdf(), "application/pdf") for link in papers}
+    files = {link.removeprefix("#propose-"): ("a.pdf", build_plain_pdf(), "application/pdf") for link in papers}
     signed = {**person, "summary": "Cứu người 🎉"}
     refused = read_page((await submit(clerk, form, signed, files)).text)
     assert "#propose-summary" in refused.links
@@ -113,7 +113,7 @@ async def test_from_home_a_unit_proposes_itself_in_three_clicks(clerk, recorded)
     form = read_page((await clerk.get(first, follow_redirects=True)).text).form("propose")
 
     papers = [name for name in form.fields if name.startswith("paper:")]
-    files = dict.fromkeys(papers, ("a.pdf", pdf(), "application/pdf"))
+    files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
     second = {"summary": "Dẫn đầu phong trào", "review": "first"}
     review_page = read_page((await send(clerk, form, second, files)).text)
 

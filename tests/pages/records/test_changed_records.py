@@ -24,21 +24,21 @@ from tests.pages.signing_in import open_as
 CHANGED = "Điểm cần cân nhắc: Năm 2023 có thời gian đang chịu kỷ luật"
 
 
-def store_record(there, record_id, earlier_id="", fact=None):
-    with Session(there.database.engine) as session, session.begin():
+def store_record(registrar, record_id, earlier_id="", fact=None):
+    with Session(registrar.database.engine) as session, session.begin():
         record = {"kind": SubjectKind.INDIVIDUAL, "unit_id": "so-y-te", "standing_body_id": "so-noi-vu"}
         session.merge(SubjectRow(id=record_id, name=HUONG, earlier_id=earlier_id, **record))
     if fact:
-        records, now, fact_id = there.database.subject_records, datetime.now(UTC), f"f-{record_id}"
-        records.declare(record_id, fact_id, fact, FILE, there.actor("so-y-te"), f"declare-{fact_id}", now)
-        records.confirm(record_id, fact_id, there.actor("so-noi-vu"), f"confirm-{fact_id}", now)
+        records, now, fact_id = registrar.database.subject_records, datetime.now(UTC), f"f-{record_id}"
+        records.declare(record_id, fact_id, fact, FILE, registrar.actor("so-y-te"), f"declare-{fact_id}", now)
+        records.confirm(record_id, fact_id, registrar.actor("so-noi-vu"), f"confirm-{fact_id}", now)
 
 
-def store_once_only_draft(there, decision_id, size):
-    draft = store_draft(there, decision_id, [(HUONG, "", FLOOD)] * size)
+def store_once_only_draft(registrar, decision_id, size):
+    draft = store_draft(registrar, decision_id, [(HUONG, "", FLOOD)] * size)
     for nth in range(1, size + 1):
-        store_record(there, f"{decision_id}-person-{nth}")
-        change_state(there, NominationRow, f"{decision_id}-{nth}", is_once_only=True)
+        store_record(registrar, f"{decision_id}-person-{nth}")
+        change_state(registrar, NominationRow, f"{decision_id}-{nth}", is_once_only=True)
     return draft
 
 

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
-from tests.api.callers import API, code, sign_in_client
+from tests.api.callers import API, read_problem, sign_in_client
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
@@ -84,7 +84,7 @@ async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by
 @pytest.mark.parametrize("cursor", ["p001", "0:nobody", "-1:p001", "²:p001"])
 async def test_a_cursor_that_was_not_given_out_is_refused(office, path, cursor):
     answer = await office.client.get(API + path, params={"unit_id": UNIT, "cursor": cursor}, headers=office.headers)
-    assert code(answer) == (400, "cursor_invalid")
+    assert read_problem(answer) == (400, "cursor_invalid")
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])

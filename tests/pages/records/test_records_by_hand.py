@@ -1,6 +1,6 @@
 """A fact by hand, in a real browser: declared by the unit, found among tasks, confirmed, counted."""
 
-from tests.pages.hands import hand
+from tests.pages.hands import open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -9,7 +9,7 @@ UNIT = "so-lao-dong"
 
 
 async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browser, site):
-    async with hand(browser, site, UNIT) as unit:
+    async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open("/tasks")
         await unit.follow("Hồ sơ thành tích")
         folded = unit.page.locator("details.act", has=unit.page.locator("form#declare-rating"))
@@ -18,7 +18,7 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browse
             folded.locator("form"), {"fact:year": "2021", "fact:level": "good", "paper:evidence": "xep-loai.pdf"}
         )
         await unit.assert_sees("Chờ xác nhận", "hoàn thành tốt nhiệm vụ", "Giấy tờ chứng minh")
-    async with hand(browser, site, "so-noi-vu") as body:
+    async with open_browser_as(browser, site, "so-noi-vu") as body:
         assert "Xác nhận thông tin" in await body.tasks()
         task = body.page.get_by_role("row").filter(has_text="Xác nhận thông tin")
         await task.filter(has_text="Sở Lao động").get_by_role("link").first.click()
@@ -30,7 +30,7 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browse
 
 
 async def test_a_form_that_says_the_impossible_comes_back_as_it_was_typed(browser, site):
-    async with hand(browser, site, UNIT) as unit:
+    async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open(f"/subjects/{UNIT}")
         form = unit.page.locator("form#declare-discipline")
         await unit.page.locator("details.act", has=form).locator("summary").click()

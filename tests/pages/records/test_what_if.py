@@ -9,7 +9,7 @@ from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
 from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import MERIT
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check_page_is_whole
@@ -51,7 +51,7 @@ async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_pa
     before = populated.database.records.count_audit_chains()
     found = (await query_api(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
-    assert found["pack_id"] == rule_packs().select_rulebook_for_year(2024).pack_id
+    assert found["pack_id"] == load_rule_packs().select_rulebook_for_year(2024).pack_id
     assert "2024" in found["chosen_because"]
     assert [stop["station"] for stop in found["route"]][-1] == "decision"
     assert "achievement_report" in found["papers"]
@@ -137,7 +137,7 @@ async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(visito
 
 async def test_every_award_may_be_tried_on_the_page(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    for award in rule_packs().select_rulebook_for_year(2024).awards:
+    for award in load_rule_packs().select_rulebook_for_year(2024).awards:
         for subject in award.subjects:
             chosen = {
                 "award_id": award.id,

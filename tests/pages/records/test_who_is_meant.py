@@ -14,7 +14,7 @@ from suyton.domain.nomination.redaction import redact_for_other_units
 from suyton.domain.procedure import Change
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.own_rule_requests import SetAward
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.pages.features.history_import.test_history_import import Site, paste
 from tests.pages.signing_in import open_as
@@ -74,18 +74,21 @@ async def test_a_possible_namesake_is_asked_about_or_for_an_older_client_kept_ap
     assert (await office.propose(office.health, "Hai", **person)).subject_id == first.subject_id
 
     asked = await office.send(office.health, "Ba", **person, address="Trạm Hai", ask_about_namesakes=True)
-    assert code(asked) == (409, "possible_namesake")
+    assert read_problem(asked) == (409, "possible_namesake")
     assert first.subject_id in asked.text
     other = await office.propose(office.health, "Ba", **person, address="Trạm Hai")
     assert other.subject_id != first.subject_id
     assert other.subject_id in asked.text
     assert other.name_on_paper == f"{person['subject_name']}, Trạm Hai"
-    assert code(await office.send(office.health, "Bốn", **person)) == (409, "possible_namesake")
+    assert read_problem(await office.send(office.health, "Bốn", **person)) == (409, "possible_namesake")
 
 
 async def test_personal_details_are_checked_corrected_and_hidden_from_other_units(office, person):
-    assert code(await office.send(office.health, **person, birth="2999")) == (422, "birth_invalid")
-    assert code(await office.send(office.health, subject_name="Tổ Một", birth="1985")) == (422, "particular_unfit")
+    assert read_problem(await office.send(office.health, **person, birth="2999")) == (422, "birth_invalid")
+    assert read_problem(await office.send(office.health, subject_name="Tổ Một", birth="1985")) == (
+        422,
+        "particular_unfit",
+    )
     case = await office.propose(office.health, **person, birth="1985-03-08", staff_number="VC-77")
     assert "1985" not in repr(redact_for_other_units(case)) + repr(build_recipients([case]))
 
@@ -118,7 +121,7 @@ async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_st
     [finding] = (await office.culture.read(url))["findings"]
     assert "chỉ cơ quan thường trực" in finding["sentence"].lower()
     by_id = {"subject_id": own.subject_id, "home_unit_id": "so-y-te", "subject_kind": "individual"}
-    assert code(await office.send(office.culture, "Khác", **by_id)) == (404, "unknown")
+    assert read_problem(await office.send(office.culture, "Khác", **by_id)) == (404, "unknown")
 
 
 async def test_another_unit_is_proposed_as_itself_but_not_for_what_its_bloc_or_head_decides(office):
@@ -126,7 +129,7 @@ async def test_another_unit_is_proposed_as_itself_but_not_for_what_its_bloc_or_h
     assert (case.honoured_id, case.name_on_paper, build_recipients([case])[0].details) == ("so-y-te", "Sở Y tế", "")
     for award in ("provincial_emulation_flag", "advanced_labour_collective"):
         body = {"award_id": award, "home_unit_id": "so-y-te", "dossier": await office.culture.dossier()}
-        assert code(await office.culture.act("/nominations", body)) == (422, "home_unit_must_propose")
+        assert read_problem(await office.culture.act("/nominations", body)) == (422, "home_unit_must_propose")
 
 
 async def test_two_records_are_joined_and_parted(office, person):
@@ -139,10 +142,10 @@ async def test_two_records_are_joined_and_parted(office, person):
     def build_joining(case, other):
         return f"/subjects/{case.subject_id}/joining", {"earlier_id": other.subject_id, "reason": "Một người"}
 
-    assert code(await office.health.act(*build_joining(kept, duplicate))) == (403, "not_authorised")
+    assert read_problem(await office.health.act(*build_joining(kept, duplicate))) == (403, "not_authorised")
     await office.standing.do_twice(*build_joining(kept, duplicate))
     for pair in ((duplicate, kept), (group, kept), (group, group)):
-        assert code(await office.standing.act(*build_joining(*pair))) == (422, "records_not_joinable")
+        assert read_problem(await office.standing.act(*build_joining(*pair))) == (422, "records_not_joinable")
     assert office.list_judged_years(kept) == office.list_judged_years(duplicate) == [2022, 2021]
     assert (await office.propose(office.health, "Ba", **person, address="Trạm Hai")).subject_id == kept.subject_id
 
@@ -171,22 +174,25 @@ async def test_a_case_on_a_record_of_another_kind_violates_an_invariant(office, 
 async def test_a_second_proposal_with_details_that_the_record_lacks_is_asked_who_is_meant(office):
     person = {"subject_kind": "individual", "subject_name": "Nông Thị Hoa"}
     first = await office.propose(office.health, **person)
-    assert code(await office.send(office.health, **person)) == (409, "already_proposed")
+    assert read_problem(await office.send(office.health, **person)) == (409, "already_proposed")
 
     person |= {"birth": "1990-03-08", "staff_number": "VH-2"}
     asked = await office.send(office.health, **person)
-    assert code(asked) == (409, "possible_namesake")
+    assert read_problem(asked) == (409, "possible_namesake")
     assert asked.json()["lists"]["subject_ids"] == [first.subject_id]
-    assert code(await office.send(office.health, **person, subject_id=first.subject_id)) == (409, "already_proposed")
+    assert read_problem(await office.send(office.health, **person, subject_id=first.subject_id)) == (
+        409,
+        "already_proposed",
+    )
     other = await office.propose(office.health, **person, subject_id=asked.json()["facts"]["new_id"])
     assert other.subject_id != first.subject_id
-    assert code(await office.send(office.health, **person)) == (409, "already_proposed")
+    assert read_problem(await office.send(office.health, **person)) == (409, "already_proposed")
 
 
 async def test_records_of_different_births_are_not_joined(office, person):
     older, younger = [await office.propose(office.health, **person, birth=birth) for birth in ("1980", "1990")]
     joining = f"/subjects/{older.subject_id}/joining", {"earlier_id": younger.subject_id, "reason": "Một người"}
-    assert code(await office.standing.act(*joining)) == (422, "births_differ")
+    assert read_problem(await office.standing.act(*joining)) == (422, "births_differ")
     details = {"workplace": "", "birth": "1980-03-08", "staff_number": ""}
     await office.standing.do(f"/subjects/{younger.subject_id}/details", details)
     await office.standing.do(*joining)
@@ -211,12 +217,12 @@ async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_f
     assert f"trùng tên ({first.unit_name}) cũng đang được đề nghị" in (await open_as(visitor, "so-noi-vu", url)).words
     assert "trùng tên" not in (await open_as(visitor, "so-van-hoa", url)).words
     asked = {"subject_kind": "individual", "subject_name": "Trieu Van Duc", "ask_about_namesakes": True}
-    assert code(await office.send(office.health, "Chữa cháy", **asked))[1] == "possible_namesake"
+    assert read_problem(await office.send(office.health, "Chữa cháy", **asked))[1] == "possible_namesake"
 
 
 async def test_a_proposal_with_a_new_records_id_gets_its_own_refusal(office):
     person = {"subject_kind": "individual", "subject_name": "Vàng A Dế", "subject_id": "vang-a-de"}
-    assert code(await office.send(office.health, **person, dossier=[]))[1] == "dossier_incomplete"
+    assert read_problem(await office.send(office.health, **person, dossier=[]))[1] == "dossier_incomplete"
 
 
 async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(office, person):
@@ -271,4 +277,4 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
 
 async def test_only_the_administrator_creates_an_award(office):
     answer = await office.standing.act("/provinces/bac-kan/awards", SetAward.example)
-    assert code(answer) == (403, "not_authorised")
+    assert read_problem(answer) == (403, "not_authorised")

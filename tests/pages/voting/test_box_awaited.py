@@ -6,19 +6,19 @@ import pytest
 
 from suyton.domain.round.requests import ExtendBallot
 from suyton.domain.sitting.requests import OpenItem
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.pages.form_requests import SOON_UTC
 
 
-def of_a_bloc(there):
-    round_ = replace(there.database.records.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
-    return there.done(round_, ExtendBallot(there.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
+def of_a_bloc(registrar):
+    round_ = replace(registrar.database.records.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
+    return registrar.done(round_, ExtendBallot(registrar.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
 
 
-def of_the_council(there):
-    sitting = there.database.records.get_sitting("s-4")
-    item = OpenItem(there.actor("thu-ky"), sitting.agenda[0].nomination_id)
-    return there.done(sitting, item), "pho-chu-tich"
+def of_the_council(registrar):
+    sitting = registrar.database.records.get_sitting("s-4")
+    item = OpenItem(registrar.actor("thu-ky"), sitting.agenda[0].nomination_id)
+    return registrar.done(sitting, item), "pho-chu-tich"
 
 
 @pytest.mark.parametrize("opened", [of_a_bloc, of_the_council])
@@ -30,6 +30,6 @@ async def test_a_ballot_without_its_box_is_awaited_and_not_unknown(visitor, popu
         ("so-y-te", owner.ballot_id, (404, "unknown")),
     ):
         caller = await sign_in_client(visitor, login)
-        assert code(await caller.ask(f"/ballots/{ballot_id}")) == answer
+        assert read_problem(await caller.ask(f"/ballots/{ballot_id}")) == answer
         paper = {"choices": {}, "rest": "yes"}
-        assert code(await caller.act(f"/ballots/{ballot_id}/papers", paper)) == answer
+        assert read_problem(await caller.act(f"/ballots/{ballot_id}/papers", paper)) == answer

@@ -9,7 +9,7 @@ from suyton.domain.round.requests import DisputeCheck
 from suyton.domain.round.score_table import Criterion, FinalSheet, SheetLine
 from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import code, sign_in_client
+from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import open_as
 
@@ -46,7 +46,7 @@ async def test_each_criterion_is_weighed_by_what_it_did(visitor):
     assert [(one["place"], one["without"]) for one in parting["moves"]] == [(1, 3), (3, 1)]
     texts = [one["text"] for one in argued["checked_otherwise"] + argued["argued"]]
     assert texts == ["Nộp chậm", "Đã được gia hạn"]
-    assert code(await (await sign_in_client(visitor, "so-y-te")).ask(HERE)) == (404, "unknown")
+    assert read_problem(await (await sign_in_client(visitor, "so-y-te")).ask(HERE)) == (404, "unknown")
 
 
 async def test_the_next_table_begins_from_the_review(visitor):

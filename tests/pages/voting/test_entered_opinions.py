@@ -2,7 +2,7 @@
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
-from tests.domain.cases import paper
+from tests.domain.cases import build_document
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
 
@@ -12,7 +12,7 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, r
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
     assert "đã rút" not in page.text
-    entry = RecordOpinion(secretary, member, {}, paper("written_opinion"), rest=Choice.YES)
+    entry = RecordOpinion(secretary, member, {}, build_document("written_opinion"), rest=Choice.YES)
     populated.done(populated.database.records.get_sitting("s-1"), entry)
 
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")

@@ -14,9 +14,9 @@ from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.requests import OpenBallot
 from suyton.wording.wording import Wording
 from tests.factories.blanks import MERIT
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.factories.registrar import MINUTES, Registrar
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
@@ -25,39 +25,39 @@ LEADER = "truong-khoi"
 
 
 @pytest.fixture
-def there(sqlite_database):
-    settle(sqlite_database)
-    return Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+def registrar(sqlite_database):
+    set_up_province(sqlite_database)
+    return Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
 
 
 @pytest.fixture
-async def app(there, tmp_path):
-    return await build_app(there.database, tmp_path)
+async def app(registrar, tmp_path):
+    return await build_app(registrar.database, tmp_path)
 
 
 @pytest.fixture
-def round_(there):
-    return there.scored(there.round("vhxh", 2023, LEADER), LEADER)
+def round_(registrar):
+    return registrar.scored(registrar.round("vhxh", 2023, LEADER), LEADER)
 
 
 @pytest.fixture
-def returning(there):
-    return ReturnForSupplement(there.actor(LEADER), "Thiếu biên bản")
+def returning(registrar):
+    return ReturnForSupplement(registrar.actor(LEADER), "Thiếu biên bản")
 
 
 @pytest.fixture
-def cases(there, round_, returning):
+def cases(registrar, round_, returning):
     """A nomination that is ready, and one that the bloc has returned."""
-    ready, second = (there.proposed(round_, unit, MERIT) for unit in ("so-y-te", "so-van-hoa"))
-    return ready, there.done(second, returning)
+    ready, second = (registrar.proposed(round_, unit, MERIT) for unit in ("so-y-te", "so-van-hoa"))
+    return ready, registrar.done(second, returning)
 
 
 def tell(notice):
     return Wording.load().format_message("en", f"notice.{notice.code}", **notice.message_facts)
 
 
-def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(there, cases, returning):
-    notices = NominationNotices(cases[1], there.now, Role.STANDING_OFFICER)
+def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(registrar, cases, returning):
+    notices = NominationNotices(cases[1], registrar.now, Role.STANDING_OFFICER)
     (notice,) = notices.list_for_act(returning, cases[1])
     assert "The bloc may vote earlier" in tell(notice)
 
@@ -67,10 +67,10 @@ async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
         assert "Khối có thể bỏ phiếu trước hạn bổ sung" in (await open_as(visitor, "so-van-hoa", url)).words
 
 
-async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(there, round_, cases, clerk, recorded):
-    voting = there.ballot_opened(round_, LEADER, cases[:1])
-    there.voted(voting, [line.unit_id for line in round_.scores])
-    there.counted(voting)
+async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(registrar, round_, cases, clerk, recorded):
+    voting = registrar.ballot_opened(round_, LEADER, cases[:1])
+    registrar.voted(voting, [line.unit_id for line in round_.scores])
+    registrar.counted(voting)
     await sign_in(clerk, LEADER)
     assert 'name="review" value="first"' in (await clerk.get(f"/rounds/{round_.id}")).text
     form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
@@ -80,10 +80,10 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(there,
     assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
 
 
-def test_a_dossier_is_open_until_its_deadline(there, round_, cases):
+def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
     due_at = cases[1].clock.due_at
-    assert list_open_dossiers(round_, cases, there.rulebook, due_at) == cases[1:]
-    assert list_open_dossiers(round_, cases, there.rulebook, due_at + timedelta(seconds=1)) == ()
+    assert list_open_dossiers(round_, cases, registrar.rulebook, due_at) == cases[1:]
+    assert list_open_dossiers(round_, cases, registrar.rulebook, due_at + timedelta(seconds=1)) == ()
 
 
 async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(round_, cases, clerk, recorded):
@@ -96,40 +96,40 @@ async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_o
     assert recorded.last[1].reason == "Hội nghị đã định ngày"
 
 
-async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(there, round_, clerk, recorded):
-    there.proposed(round_, "so-y-te", MERIT)
+async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(registrar, round_, clerk, recorded):
+    registrar.proposed(round_, "so-y-te", MERIT)
     page = await open_as(clerk, LEADER, f"/rounds/{round_.id}")
     await send(clerk, page.form("open_ballot"), {})
     assert recorded.last[1].closes_at > datetime.now(UTC)
 
 
 @pytest.mark.parametrize("reason", ["Hội nghị đã định ngày", ""])
-async def test_going_on_is_an_exception_and_the_unit_is_told(there, round_, cases, visitor, reason):
-    opening = OpenBallot(there.actor(LEADER), there.now + timedelta(days=1), nominations=cases, reason=reason)
-    opened = there.done(round_, opening)
+async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, cases, visitor, reason):
+    opening = OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases, reason=reason)
+    opened = registrar.done(round_, opening)
 
     page = await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")
     assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words
     assert reason in page.words
     (told,) = (
-        one for one in RoundNotices(round_, there.now).list_for_act(opening, opened) if one.code == "ballot_missed"
+        one for one in RoundNotices(round_, registrar.now).list_for_act(opening, opened) if one.code == "ballot_missed"
     )
     assert told.scope_id == "so-van-hoa"
     assert tell(told).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
 
 
-async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtaken(there, round_, cases, visitor):
+async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtaken(registrar, round_, cases, visitor):
     due = f"hạn {cases[1].clock.due_at.astimezone(HANOI):%d/%m}"
     urls = ("/tasks", f"/nominations/{cases[1].id}")
     for url in urls:
         assert due in (await open_as(visitor, "so-van-hoa", url)).words
-    there.ballot_opened(round_, LEADER, cases[:1])
+    registrar.ballot_opened(round_, LEADER, cases[:1])
     for url in urls:
         words = (await open_as(visitor, "so-van-hoa", url)).words
         assert (due in words.lower(), "Không có trên phiếu của khối" in words) == (False, True)
 
 
-async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(there, round_, cases, clerk, recorded):
+async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(registrar, round_, cases, clerk, recorded):
     page = await open_as(clerk, LEADER, f"/rounds/{round_.id}/paper-count")
     assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
     count = {"held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
@@ -137,11 +137,13 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(there, rou
     await send(clerk, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
 
     entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)
-    step = entry.validate_and_apply(round_, there.act(entry.actor, entry.reason_given), there.rulebook)
+    step = entry.validate_and_apply(round_, registrar.act(entry.actor, entry.reason_given), registrar.rulebook)
     assert (step.entry.facts["open_dossiers"], step.entry.reason) == (cases[1].id, "Đã họp")
-    assert "ballot_missed" in {one.code for one in RoundNotices(round_, there.now).list_for_act(entry, step.state)}
+    assert "ballot_missed" in {one.code for one in RoundNotices(round_, registrar.now).list_for_act(entry, step.state)}
 
 
-async def test_a_vote_on_every_dossier_is_no_exception(there, round_, cases, visitor):
-    there.done(round_, OpenBallot(there.actor(LEADER), there.now + timedelta(days=1), nominations=cases[:1]))
+async def test_a_vote_on_every_dossier_is_no_exception(registrar, round_, cases, visitor):
+    registrar.done(
+        round_, OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases[:1])
+    )
     assert "không được đưa lên phiếu" not in (await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")).words

@@ -31,12 +31,12 @@ from tests.factories.blanks import MERIT
 from tests.factories.registrar import FILE
 from tests.pages.page_reading import open_page, send
 from tests.pages.signing_in import open_as
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 IN_APPRAISAL = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 MARK = "không kiểm phiếu lại được"
 ANNULLED = "Kết quả đã bị hủy"
-SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", pdf(), "application/pdf")}
+SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application/pdf")}
 
 
 async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(clerk, populated, recorded):
@@ -96,46 +96,49 @@ async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(clerk):
     assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text
 
 
-def store_appraised(there, case_id, unit_name):
-    like = there.database.records.get_nomination(IN_APPRAISAL)
-    entry = there.database.records.list_chain_entries(like.chain)[0].entry
+def store_appraised(registrar, case_id, unit_name):
+    like = registrar.database.records.get_nomination(IN_APPRAISAL)
+    entry = registrar.database.records.list_chain_entries(like.chain)[0].entry
     case = replace(like, id=case_id, revision=1, unit_name=unit_name, last_act=None, rewards_year=False)
     case = replace(case, stage=NominationStage.AWAITING_COUNCIL, sitting_id="")
-    return there.record_and_reload(Step(case, replace(entry, chain=case.chain)))
+    return registrar.record_and_reload(Step(case, replace(entry, chain=case.chain)))
 
 
-def pass_on_results(there, acts):
+def pass_on_results(registrar, acts):
     for nomination_id, list_act in acts:
-        case, act = there.database.records.get_nomination(nomination_id), there.act(SYSTEM_ACTOR, list_act.reason)
-        there.record_and_reload(
-            record_act_from_other_case(case, list_act, replace(act, key=list_act.key), there.rulebook)
+        case, act = (
+            registrar.database.records.get_nomination(nomination_id),
+            registrar.act(SYSTEM_ACTOR, list_act.reason),
+        )
+        registrar.record_and_reload(
+            record_act_from_other_case(case, list_act, replace(act, key=list_act.key), registrar.rulebook)
         )
 
 
-def build_council_entry(there, sitting, held_at):
+def build_council_entry(registrar, sitting, held_at):
     votes = tuple(PaperVotes(item.nomination_id, sitting.members) for item in sitting.agenda)
     present = tuple(seat.account_id for seat in sitting.voting)
-    return of_sitting.EnterPaperCount(there.actor("thu-ky"), held_at, sitting.members, votes, present, 0, FILE)
+    return of_sitting.EnterPaperCount(registrar.actor("thu-ky"), held_at, sitting.members, votes, present, 0, FILE)
 
 
-def recommend_on_paper(there, sitting_id, cases):
-    sitting, _ = there.convene(sitting_id, cases)
-    sitting = there.done(sitting, build_council_entry(there, sitting, sitting.stage_since))
-    sitting = there.done(
-        sitting, of_sitting.ConfirmPaperCount(there.actor("so-noi-vu"), sitting.paper_counts[0].ballot_id)
+def recommend_on_paper(registrar, sitting_id, cases):
+    sitting, _ = registrar.convene(sitting_id, cases)
+    sitting = registrar.done(sitting, build_council_entry(registrar, sitting, sitting.stage_since))
+    sitting = registrar.done(
+        sitting, of_sitting.ConfirmPaperCount(registrar.actor("so-noi-vu"), sitting.paper_counts[0].ballot_id)
     )
     (count,) = sitting.paper_counts
-    tally = tally_paper_count(build_paper_ballot(sitting, count, there.rulebook), count)
-    pass_on_results(there, sitting_outcomes.list_acts_on_count(there.conclude(sitting, tally), tally))
+    tally = tally_paper_count(build_paper_ballot(sitting, count, registrar.rulebook), count)
+    pass_on_results(registrar, sitting_outcomes.list_acts_on_count(registrar.conclude(sitting, tally), tally))
 
 
-def annul(there, nomination_id):
-    case = there.database.records.get_nomination(nomination_id)
-    return there.done(case, AnnulPaperVote(there.actor("so-noi-vu"), "Nhập nhầm"))
+def annul(registrar, nomination_id):
+    case = registrar.database.records.get_nomination(nomination_id)
+    return registrar.done(case, AnnulPaperVote(registrar.actor("so-noi-vu"), "Nhập nhầm"))
 
 
-def list_results(there, sitting_id):
-    sitting = get_visible_sitting(there.database.records, EVERYTHING, sitting_id)
+def list_results(registrar, sitting_id):
+    sitting = get_visible_sitting(registrar.database.records, EVERYTHING, sitting_id)
     return [line.result for line in sitting.tally.lines]
 
 

@@ -9,7 +9,7 @@ from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
 from tests.pages.files import saved
-from tests.pages.hands import Hand, hand, in_days
+from tests.pages.hands import Hand, format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
 ROUND = "2022.noi-chinh"
@@ -38,9 +38,9 @@ async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(browser
 
 
 async def adopt_the_table(browser: Browser, site: str) -> None:
-    async with hand(browser, site, LEADER) as leader:
+    async with open_browser_as(browser, site, LEADER) as leader:
         await leader.open("/blocs/noi-chinh")
-        await leader.do("open_round", {"year": "2022", "scores_due_at": in_days(5)})
+        await leader.do("open_round", {"year": "2022", "scores_due_at": format_days_ahead(5)})
         await leader.open(f"/rounds/{ROUND}")
         await leader.follow("Thông qua tiêu chí chấm điểm")
         await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()
@@ -54,7 +54,7 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
 
 
 async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
-    async with hand(browser, site, UNIT) as unit:
+    async with open_browser_as(browser, site, UNIT) as unit:
         # Other tests may have left it the same task for another year.
         tasks = unit.page.get_by_role("main").get_by_role("link", name="Tự chấm điểm")
         await tasks.and_(unit.page.locator(f'[href*="{ROUND}"]')).first.click()
@@ -64,11 +64,11 @@ async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
         await (await download.value).save_as(taken)
         assert taken.name == f"{ROUND}-{UNIT}.xlsx"
         await unit.open(SHEET)
-        await choose(unit, filled(taken, {"E4": 61, "E5": "=40"}))
+        await choose(unit, fill_workbook(taken, {"E4": 61, "E5": "=40"}))
         text = await unit.page.locator("#file-faults").inner_text()
         assert "Phiếu chấm!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in text
         assert "Phiếu chấm!E5: là công thức" in text
-        await choose(unit, filled(taken, {"E4": 58.5, "E5": "39,5", "E6": 2, "F6": "Cờ Chính phủ"}))
+        await choose(unit, fill_workbook(taken, {"E4": 58.5, "E5": "39,5", "E6": 2, "F6": "Cờ Chính phủ"}))
         await unit.assert_sees("Đã đọc tệp", "Tổng 100")
         await unit.do("submit_self_sheet", {"paper:evidence:I.1": "minh-chung.pdf"})
         await unit.assert_sees("Tổng 100", "minh-chung.pdf")
@@ -85,7 +85,7 @@ async def choose(unit: Hand, content: bytes) -> None:
     await unit.page.locator(".note").first.wait_for()
 
 
-def filled(taken: Path, cells: Mapping[str, object]) -> bytes:
+def fill_workbook(taken: Path, cells: Mapping[str, object]) -> bytes:
     """The file as someone would fill it in a spreadsheet."""
     workbook = load_workbook(taken)
     for place, value in cells.items():
@@ -94,12 +94,12 @@ def filled(taken: Path, cells: Mapping[str, object]) -> bytes:
 
 
 async def cross_check(browser: Browser, site: str) -> None:
-    async with hand(browser, site, CHECKER) as checker:
+    async with open_browser_as(browser, site, CHECKER) as checker:
         await checker.open(SHEET)
         lower = {"points:I.1": "57,5", "reason:I.1": "Một chỉ tiêu chậm"}
         await checker.do("cross_check_sheet", lower)
         await checker.assert_sees("Tổng 99")
-    async with hand(browser, site, UNIT) as unit:
+    async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.do("dispute_check", {"criterion": "I.1", "reason": "Chỉ tiêu đã được gia hạn"})
         await unit.open(f"/rounds/{ROUND}/scores")
@@ -108,11 +108,11 @@ async def cross_check(browser: Browser, site: str) -> None:
 
 async def adopt(browser: Browser, site: str) -> None:
     for login in (CHECKER, LEADER):
-        async with hand(browser, site, login) as unit:
+        async with open_browser_as(browser, site, login) as unit:
             await unit.open(f"/rounds/{ROUND}/sheets/{login}")
             points = {"points:I.1": "55", "points:I.2": "38", "paper:evidence:I.1": "mc.pdf"}
             await unit.do("submit_self_sheet", points)
-    async with hand(browser, site, LEADER) as leader:
+    async with open_browser_as(browser, site, LEADER) as leader:
         await leader.open(f"/rounds/{ROUND}")
         await leader.follow("Chốt điểm")
         place = f"{UNIT}:I.2"
@@ -125,7 +125,7 @@ async def adopt(browser: Browser, site: str) -> None:
 
 
 async def check_three_sheets_shown(browser: Browser, site: str) -> None:
-    async with hand(browser, site, UNIT) as unit:
+    async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open(SHEET)
         total = unit.page.locator("tfoot tr")
         assert (await total.inner_text()).split()[2:6] == ["105", "100", "99", "98,5"]

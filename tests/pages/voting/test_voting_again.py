@@ -22,33 +22,33 @@ from tests.pages.signing_in import open_as
 REPORTED = "/rounds/2023.vhxh"
 
 
-def voided(there: Registrar, round_: BlocRound) -> BlocRound:
+def voided(registrar: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
-    box = round_ballot.build_bloc_ballot(round_, there.rulebook)
+    box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}])
-    act = there.act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
-    return there.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
+    act = registrar.act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
+    return registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
 
 async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, recorded):
-    there, leader = populated, populated.actor("so-tai-chinh")
-    round_ = there.database.records.get_round("2024.kinh-te")
-    box = round_ballot.build_bloc_ballot(round_, there.rulebook)
+    registrar, leader = populated, populated.actor("so-tai-chinh")
+    round_ = registrar.database.records.get_round("2024.kinh-te")
+    box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
     one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
-    also = there.proposed(round_, "so-cong-thuong", MERIT)
+    also = registrar.proposed(round_, "so-cong-thuong", MERIT)
     other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
     tied = replace(tally, lines=(one, other))
     round_ = replace(round_, slate=(*round_.slate, decision.build_ballot_candidate(also)))
-    round_ = there.record_and_reload(bloc_round.record_ballot_tally(round_, tied, there.act(SYSTEM_ACTOR)))
+    round_ = registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tied, registrar.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
-    quota = replace(there.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
-    award = replace(there.rulebook.award(MERIT), bloc_ballot=quota)
-    rules = replace(there.rulebook, awards=(award,))
-    hold = of_round.HoldSecondBallot(leader, there.now)
-    held = there.record_and_reload(hold.validate_and_apply(round_, there.act(leader), rules))
-    voided(there, held)
+    quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
+    award = replace(registrar.rulebook.award(MERIT), bloc_ballot=quota)
+    rules = replace(registrar.rulebook, awards=(award,))
+    hold = of_round.HoldSecondBallot(leader, registrar.now)
+    held = registrar.record_and_reload(hold.validate_and_apply(round_, registrar.act(leader), rules))
+    voided(registrar, held)
     page = await open_page(clerk, "/rounds/2024.kinh-te")
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert "report_round" in page.acts
@@ -58,14 +58,14 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
 
 
 async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, recorded):
-    there, leader = populated, populated.actor("so-giao-duc")
+    registrar, leader = populated, populated.actor("so-giao-duc")
     assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
-    round_ = there.database.records.get_round("2023.vhxh")
-    lost = there.proposed(round_, "so-khoa-hoc", FLAG)
-    lost = there.process(lost, NominationAct.NOT_ACCLAIM)
-    made = there.done(lost, Complain(there.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
-    office = there.actor("so-noi-vu")
-    back = there.done(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
+    round_ = registrar.database.records.get_round("2023.vhxh")
+    lost = registrar.proposed(round_, "so-khoa-hoc", FLAG)
+    lost = registrar.process(lost, NominationAct.NOT_ACCLAIM)
+    made = registrar.done(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
+    office = registrar.actor("so-noi-vu")
+    back = registrar.done(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
     home = (await clerk.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu lại sau khiếu nại" in home
@@ -77,10 +77,10 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(cle
     case_id, request = recorded.last
     assert (case_id, type(request)) == ("2023.vhxh", of_round.OpenBallot)
     asked = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
-    opened = there.record_and_reload(asked.validate_and_apply(round_, there.act(leader), there.rulebook))
+    opened = registrar.record_and_reload(asked.validate_and_apply(round_, registrar.act(leader), registrar.rulebook))
     for suffix in ("", "/ballots", "/papers", "/history"):
         assert (await clerk.get(f"{REPORTED}{suffix}")).status_code == 200
-    void = voided(there, opened)
+    void = voided(registrar, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
     page = await open_page(clerk, REPORTED)
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.units.organisation import BlocYear
-from tests.pages.hands import hand, in_days
+from tests.pages.hands import format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
 ROUND = "/rounds/2025.noi-chinh"
@@ -15,24 +15,24 @@ UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached(browser, service):
     site = service.base_url
     service.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS))
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
         plan = {"year": "2025", "plan": "Dẫn đầu về chuyển đổi số.", "paper:year_plan": "ke-hoach.pdf"}
         await leader.do("launch_year", plan)
         await leader.assert_sees("Dẫn đầu về chuyển đổi số.", "ke-hoach.pdf", "chưa đăng ký")
-    async with hand(browser, site, "thanh-tra") as unit:
+    async with open_browser_as(browser, site, "thanh-tra") as unit:
         assert "Đăng ký thi đua" in await unit.tasks()
         await unit.follow("Đăng ký thi đua")
         aims = {"award_ids": "provincial_emulation_flag", "targets": "100% kết luận đúng hạn."}
         await unit.do("register", aims)
         await unit.assert_sees("100% kết luận đúng hạn.", "Cờ thi đua", "chưa đề nghị")
-    async with hand(browser, site, "van-phong") as leader:
+    async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open(ROUND)
         await leader.do("review_year", {"findings": "Một đơn vị chậm tiến độ."})
         await leader.assert_sees("Một đơn vị chậm tiến độ.")
-        await leader.do("open_scoring", {"scores_due_at": in_days(5)})
+        await leader.do("open_scoring", {"scores_due_at": format_days_ahead(5)})
         await leader.assert_sees("Đang chấm điểm")
-    async with hand(browser, site, "thanh-tra") as unit:
+    async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"{ROUND}/proposal?unit_id=thanh-tra&award_id=provincial_emulation_flag")
         papers = {
             f"paper:{kind}": f"{kind}.pdf" for kind in ("submission_letter", "achievement_report", "selection_minutes")

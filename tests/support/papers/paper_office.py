@@ -11,8 +11,8 @@ import pypdfium2
 from PIL import ImageDraw
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, ApiClient, Json, fresh_key, sign_in_client
-from tests.support.waiting import until
+from tests.api.callers import MERIT, ApiClient, Json, make_unique_key, sign_in_client
+from tests.support.waiting import wait_until
 
 DOSSIER = ("submission_letter", "achievement_report", "achievement_confirmation")
 _numbers = count(5000)
@@ -37,15 +37,15 @@ def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
     return photos
 
 
-async def settled(person: ApiClient, path: str, body: Json) -> httpx.Response:
+async def send_with_retries(person: ApiClient, path: str, body: Json) -> httpx.Response:
     """Send an act again for as long as the service asks for that."""
-    key = fresh_key()
-    return await until(lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503)
+    key = make_unique_key()
+    return await wait_until(lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503)
 
 
-async def done(person: ApiClient, path: str, body: Json) -> str:
+async def do_act(person: ApiClient, path: str, body: Json) -> str:
     """Do an act that must succeed, and return the id of its case."""
-    answer = await settled(person, path, body)
+    answer = await send_with_retries(person, path, body)
     assert answer.is_success, answer.text
     return answer.json()["chain"].partition(":")[2]
 
@@ -77,17 +77,17 @@ class PaperOffice:
                 "achievement": f"Cứu hộ {next(_numbers)}",
                 "dossier": dossier,
             }
-            cases.append(await done(self.unit, "/nominations", proposal))
-            await done(self.standing, f"/nominations/{cases[-1]}/appraisal", {"remark": "Đủ"})
+            cases.append(await do_act(self.unit, "/nominations", proposal))
+            await do_act(self.standing, f"/nominations/{cases[-1]}/appraisal", {"remark": "Đủ"})
         body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": signer_id}
-        draft = await done(self.standing, "/decisions", body | {"nomination_ids": cases})
+        draft = await do_act(self.standing, "/decisions", body | {"nomination_ids": cases})
         await self.reach("in_signing", *cases)
         return f"/decisions/{draft}", cases
 
     async def reach(self, stage, *cases):
         for case in cases:
             path = f"/nominations/{case}"
-            await until(lambda path=path: self.standing.read(path), lambda c: c["stage"] == stage)
+            await wait_until(lambda path=path: self.standing.read(path), lambda c: c["stage"] == stage)
 
     async def print_draft(self, draft):
         answer = await self.clerk.ask(f"{draft}/drawn/printed_draft")
@@ -106,7 +106,7 @@ class PaperOffice:
 
     async def enter(self, draft, **entry):
         entry = {"number": next(_numbers), "signed_on": day()} | entry
-        return await settled(self.clerk, f"{draft}/paper-original", entry)
+        return await send_with_retries(self.clerk, f"{draft}/paper-original", entry)
 
     async def issue(self, draft, **entry):
         """Print, sign and enter a draft; return the issued decision."""

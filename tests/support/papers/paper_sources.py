@@ -13,7 +13,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.ports import Rulebooks
 from suyton.wording import Wording
 from tests.factories.held_files import HeldFiles
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 PUBLIC_URL = "https://thidua.example.vn"
 
@@ -35,7 +35,7 @@ def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> Pap
     return PaperSources(
         database.records,
         database.subject_records,
-        rulebooks or rule_packs(),
+        rulebooks or load_rule_packs(),
         _renderer(),
         rendered_papers(),
         WordDraftRenderer(),

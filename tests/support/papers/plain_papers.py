@@ -38,7 +38,7 @@ trailer <</Root 1 0 R>>
 %%EOF"""
 
 
-def pdf(said: str = "", *, size: int = 0) -> bytes:
+def build_plain_pdf(said: str = "", *, size: int = 0) -> bytes:
     """Build a small PDF with this text in a comment, padded to ``size`` bytes."""
     start, end = EMPTY_PAGE.removesuffix("%%EOF").encode(), b"\n%%EOF"
     comment = b"%" + said.encode()

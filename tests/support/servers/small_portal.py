@@ -10,7 +10,7 @@ from typing import Any
 from fastapi import FastAPI, HTTPException
 
 from suyton.adapters.persistence.history.order import AuditLogOrder
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 Json = dict[str, Any]
 SESSION = "session-1"
@@ -29,7 +29,7 @@ class SmallPortal:
         self.app.post("/login")(self._sign_in)
         self.app.post("/share")(self._dispatch)
 
-    def file(self, number: str, filer: str, *papers: str, person: str = "", content: bytes = pdf()) -> None:
+    def file(self, number: str, filer: str, *papers: str, person: str = "", content: bytes = build_plain_pdf()) -> None:
         """Somebody files a dossier with these papers, for themselves or for a person."""
         self.files |= {f"/{number}/{paper}": content + paper.encode() for paper in papers}
         self.dossiers[number] = {

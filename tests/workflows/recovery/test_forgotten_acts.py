@@ -19,7 +19,7 @@ from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import build_office, running_worker, terminate_workflows
 from tests.paths.paper import record_signature_without_workflow
 from tests.support.case_driver import DOSSIER, UNITS
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from workflows.messages import UnknownAct
 
@@ -159,7 +159,7 @@ async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_p
     await office.withdraw(gone)
     await office.wait_for_workflow_end(gone)
     await catch_up(office, office.round_chain)
-    await until(lambda: office.round.withdrawn)
+    await wait_until(lambda: office.round.withdrawn)
     await office.cast_votes(office.officers[:1], [gone])
     await office.cast_votes(office.officers[1:], names)
     await office.wait_for_stage(other, "acclaimed")
@@ -176,7 +176,7 @@ async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda
     await office.withdraw(gone)
     await office.wait_for_workflow_end(gone)
     await catch_up(office, sitting.chain)
-    agenda = await until(lambda: office.get_sitting(sitting.id).agenda, lambda agenda: len(agenda) == 1)
+    agenda = await wait_until(lambda: office.get_sitting(sitting.id).agenda, lambda agenda: len(agenda) == 1)
     assert agenda[0].nomination_id == other
 
 

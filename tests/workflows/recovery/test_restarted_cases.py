@@ -34,7 +34,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.process import find_free_port
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.fixtures.temporal import running_dev_server
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
@@ -176,7 +176,7 @@ async def restored_under_workers(database: Database, folder: Path) -> AsyncItera
     with processes(folder, {}) as started:
         started.start("engine", server)
         environment = WorkflowEnvironment.from_client(await reached(port))
-        async with running_office(environment, database) as office:
+        async with run_office(environment, database) as office:
             await office.open_round()
             await office.propose(UNITS[0])
             await wait_until_idle(office)
@@ -258,7 +258,7 @@ async def restart_late(office: Office, chain: str, delay: timedelta) -> None:
 
 
 async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         name = await office.create_nomination_at("in_bloc")
         await office.open_ballot(timedelta(days=2))
         await office.wait_for_stage(name, "in_ballot")
@@ -271,7 +271,7 @@ async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_wa
 
 
 async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         name = await office.create_nomination_at("in_appraisal")
         await restart_late(office, f"nomination:{name}", timedelta(days=60))
         await office.environment.sleep(timedelta(days=60))
@@ -286,7 +286,7 @@ async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_
     """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
     monkeypatch.setattr("workflows.base.options.PLACED_WITHIN", timedelta(0))
     monkeypatch.setattr("api.services.temporal.placing.STALLED_SECONDS", 0)
-    async with running_office(dev_server, sqlite_database) as office:
+    async with run_office(dev_server, sqlite_database) as office:
         monkeypatch.setattr(sqlite_database.accounts, "get_actor", lambda _account_id: office.signer)
         nomination = await office.create_nomination_at("awaiting_decision")
         await lose(office, f"nomination:{nomination}")

@@ -18,10 +18,10 @@ from suyton.domain.signals import build_strike_key
 from suyton.domain.sitting.requests import ExtendSitting, GiveOpinion, SetAsideItem
 from suyton.domain.sitting.state import Aside
 from tests.adapters.persistence.plain_sql import read_column
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.fixtures.temporal import running_dev_server
 from tests.paths.tie import WHY, tie_in_bloc
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from tests.workflows.recovery.test_forgotten_acts import rebuild
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.nomination import NominationWorkflow
@@ -36,7 +36,7 @@ async def dev_server():
 
 @pytest.fixture
 async def office_in_time(time_skipping, sqlite_database):
-    async with running_office(time_skipping, sqlite_database) as office:
+    async with run_office(time_skipping, sqlite_database) as office:
         yield office
 
 
@@ -84,7 +84,7 @@ async def test_candidates_that_were_taken_off_the_ballot_stay_off_it_after_a_res
     for one in held:
         await office.open_hold(one)
     await office.put_to_vote(other)
-    await until(lambda: len(office.round.withdrawn) == len(held))
+    await wait_until(lambda: len(office.round.withdrawn) == len(held))
     for one in held:
         await office.close_hold(one)
     await rebuild(office, office.round_chain)
@@ -97,7 +97,7 @@ async def test_candidates_that_were_taken_off_the_ballot_stay_off_it_after_a_res
 async def test_a_withdrawal_during_a_tie_is_known_after_a_restart(office):
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
     await office.withdraw(second)
-    await until(lambda: office.round.withdrawn_late)
+    await wait_until(lambda: office.round.withdrawn_late)
     await rebuild(office, office.round_chain)
     await office.send_update(office.round_chain, BreakTie(office.leader, (first,), WHY))
     await office.wait_for_stage(first, "acclaimed")

@@ -15,8 +15,8 @@ from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
-from tests.fixtures.offices import running_office
-from tests.support.waiting import until
+from tests.fixtures.offices import run_office
+from tests.support.waiting import wait_until
 from tests.workflows.test_real_papers import signing_office  # noqa: F401
 from workflows.messages import ResumeRequest
 
@@ -53,7 +53,7 @@ async def test_a_number_is_filled_in_by_itself_once_there_is_room(signing_office
         await asyncio.sleep(1)
         assert (await running.describe()).status is WorkflowExecutionStatus.RUNNING
         assert signing_office.now.numbered_paper is None
-    await until(lambda: signing_office.now.numbered_paper)
+    await wait_until(lambda: signing_office.now.numbered_paper)
     await signing_office.issue()
     tags = [one.entry.tag for one in signing_office.database.records.list_chain_entries(signing_office.now.chain)]
     assert tags.count("decision:decision:filled") == 1
@@ -68,5 +68,5 @@ async def test_a_ballot_opens_once_the_folder_of_keys_is_back(dev_server, sqlite
         return make(keys, ballot_id)
 
     monkeypatch.setattr(FolderKeys, "make", make_at_second_asking)
-    async with running_office(dev_server, sqlite_database) as office:
+    async with run_office(dev_server, sqlite_database) as office:
         assert await office.create_nomination_at("acclaimed")

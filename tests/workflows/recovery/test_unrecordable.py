@@ -8,14 +8,14 @@ import pytest
 from suyton.domain.errors import CaseFull, Unrecordable
 from suyton.domain.round.requests import ExtendScoring, SubmitSelfScore
 from suyton.domain.sitting.requests import RecordDiffering
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST
 
 BEYOND_TIME = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 
 async def test_a_text_and_a_time_that_cannot_be_stored_do_not_stop_the_case(dev_server, database):
-    async with running_office(dev_server, database) as office:
+    async with run_office(dev_server, database) as office:
         await office.open_round()
         score = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(97), "NUL \0")
         if database.engine.dialect.name == "postgresql":  # SQLite keeps it
@@ -31,7 +31,7 @@ async def test_a_text_and_a_time_that_cannot_be_stored_do_not_stop_the_case(dev_
 
 
 async def test_nobody_can_write_so_much_that_a_case_stands_still(dev_server, sqlite_database):
-    async with running_office(dev_server, sqlite_database, history_limit_events=60) as office:
+    async with run_office(dev_server, sqlite_database, history_limit_events=60) as office:
         sitting_id, _ = await office.create_sitting_with_nominations()
         await office.record_presence(sitting_id, office.members[:12])
         writer, other = office.members[:2]

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.temporal.connection import connect_from_settings
-from tests.fixtures.service import settings_for
+from tests.fixtures.service import build_test_settings
 from tests.support.papers.pki import Authority
 
 
@@ -24,7 +24,7 @@ async def test_a_key_never_goes_out_in_the_clear(tmp_path):
 
     async with await asyncio.start_server(listen, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-        settings = replace(settings_for(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}")
+        settings = replace(build_test_settings(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}")
         with suppress(RuntimeError):
             await asyncio.wait_for(connect_from_settings(settings), 20)
         assert await received == b"\x16", "a TLS handshake"
@@ -67,7 +67,7 @@ async def test_an_own_authority_and_a_client_certificate(dev_server, tmp_path):
     context.set_alpn_protocols(["h2"])
     target = dev_server.client.service_client.config.target_host
     async with behind_tls(target, context) as address:
-        trusting_nobody = replace(settings_for(tmp_path, temporal_tls=True), temporal_address=address)
+        trusting_nobody = replace(build_test_settings(tmp_path, temporal_tls=True), temporal_address=address)
         settings = replace(
             trusting_nobody,
             temporal_ca_file=tmp_path / "ca",

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.errors import AlreadyProposed
 from suyton.domain.nomination.requests import Propose
-from tests.fixtures.offices import running_office
+from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.workflows.workers.test_rules_by_hash import ENCRYPTING, speaking
@@ -25,7 +25,7 @@ async def stored_history(office: Office, nomination: str) -> bytes:
 @pytest.mark.parametrize("is_sealed", [True, False])
 async def test_a_history_shows_its_content_only_where_there_is_no_key(dev_server, database, is_sealed):
     environment = speaking(dev_server, ENCRYPTING) if is_sealed else dev_server
-    async with running_office(environment, database) as office:
+    async with run_office(environment, database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         case = await office.open_hold(nomination)
         stored = await stored_history(office, nomination)

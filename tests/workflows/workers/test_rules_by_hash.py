@@ -18,14 +18,14 @@ from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.domain.nomination.procedure import NominationStage
-from tests.fixtures.offices import build_office, running_office, running_worker, terminate_workflows
-from tests.fixtures.province import rule_packs
+from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
+from tests.fixtures.province import load_rule_packs
 from tests.support.case_driver import UNITS
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
 ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
-CASE = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
+CASE = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
 
 
 def speaking(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
@@ -77,7 +77,7 @@ async def test_a_restored_database_is_given_the_rules_again(sqlite_database):
 
 async def test_a_history_that_names_its_rules_replays_in_another_process(dev_server, sqlite_database):
     naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
-    async with running_office(speaking(dev_server, naming), sqlite_database) as office:
+    async with run_office(speaking(dev_server, naming), sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         handle = office.client.get_workflow_handle(f"nomination:{nomination}")
         history = await handle.fetch_history()

@@ -7,8 +7,8 @@ import pytest
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
 from suyton.domain.rules.terms import Station
-from tests.fixtures.offices import running_office
-from tests.support.waiting import until
+from tests.fixtures.offices import run_office
+from tests.support.waiting import wait_until
 from worker import WORKFLOW_TASKS
 
 
@@ -24,10 +24,10 @@ async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqli
         return record(register, step, *more, **named)
 
     monkeypatch.setattr(SqlCaseRepository, "record_nomination", record_late)
-    async with running_office(dev_server, sqlite_database) as office:
+    async with run_office(dev_server, sqlite_database) as office:
         proposing = asyncio.gather(*(office.propose_outside_bloc(*route, unit=u) for u in units))
         try:
-            await until(lambda: len(waiting) >= WORKFLOW_TASKS // 2)
+            await wait_until(lambda: len(waiting) >= WORKFLOW_TASKS // 2)
             await asyncio.sleep(2)  # time for a worker without a limit to take more
             at_once = len(waiting)
         finally:

@@ -16,7 +16,7 @@ from suyton.version import VERSION
 from tests.fixtures.offices import build_office
 from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import plain_paperwork
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
 
@@ -44,7 +44,7 @@ async def make_current(client: Client, version: str) -> None:
 
 
 async def are(client: Client, expected: Mapping[str, bool]) -> None:
-    await until(lambda: list_temporal_workers(client), lambda found: found == expected)
+    await wait_until(lambda: list_temporal_workers(client), lambda found: found == expected)
 
 
 @pytest.mark.timeout(60)

@@ -45,7 +45,7 @@ def add_fields_as_released() -> bytes:
         return FIELDS.add_empty_fields(render_decision())
 
 
-def refused(act: Callable[[], object]) -> str:
+def catch_refusal_code(act: Callable[[], object]) -> str:
     """The code with which the act is refused."""
     with pytest.raises(DomainError) as refusal:
         act()

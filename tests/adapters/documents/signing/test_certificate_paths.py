@@ -9,7 +9,7 @@ from suyton.adapters.documents.signing.certificates import require_valid_certifi
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, refused
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, catch_refusal_code
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
 
 YESTERDAY = AT - timedelta(days=1)
@@ -46,7 +46,7 @@ def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(t
     write_trust(tmp_path, root, authority)
     assert x509.Certificate.load(signer.der).hash_algo == "sha1"
     check(signer, tmp_path)
-    assert refused(lambda: check(dismissed, tmp_path)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: check(dismissed, tmp_path)) == "certificate_revoked"
 
 
 def test_md5_is_refused_even_from_an_entered_authority(tmp_path):
@@ -129,7 +129,7 @@ def test_a_list_in_a_signed_file_cannot_borrow_the_signature_of_an_expired_one(a
 def test_a_revoked_authority_takes_its_certificates_with_it(root, authority, tmp_path):
     root.revoke(authority.own, YESTERDAY)
     write_trust(tmp_path, root, authority)
-    assert refused(lambda: check(authority.issue("A"), tmp_path)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: check(authority.issue("A"), tmp_path)) == "certificate_revoked"
 
 
 def test_signing_names_the_cause(own_kit):

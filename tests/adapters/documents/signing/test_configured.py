@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.documents.signing.configured import build_signing_adapters
 from suyton.settings import Settings, SettingsFault
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, refused
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, catch_refusal_code
 
 
 @pytest.fixture
@@ -17,7 +17,7 @@ def settings(tmp_path: Path) -> Settings:
 
 def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, kit):
     signing = build_signing_adapters(settings)
-    assert refused(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
     (facts,) = signing.checker.examine(kit.signed).signatures
     assert facts.fault == "certificate_untrusted"
 

@@ -15,7 +15,7 @@ from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.adapters.documents.samples import RENDERER
-from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, refused
+from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, catch_refusal_code
 
 
 def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
@@ -23,7 +23,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     trust = TrustFolder(None, MirroredFiles(store, lambda: named).sync_folder)
     signer, checker = PadesSigner(kit.keys, trust, APPEARANCES), PadesChecker(trust)
     papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
-    assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
 
     own = kit.authority.own.der, kit.authority.crl()
     for number, content in enumerate((*own, kit.root.own.der)):
@@ -37,4 +37,4 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
         checker.check_added(page, signed, field, (issued.fingerprint,))
 
     named.clear()
-    assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"

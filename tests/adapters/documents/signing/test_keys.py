@@ -10,7 +10,7 @@ import pytest
 from suyton.adapters.documents.signing.key_files import has_key
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.domain.errors import DomainError, WrongSecret
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, SigningKit, refused
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, SigningKit, catch_refusal_code
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import new_key
 from tests.support.papers.softhsm import PIN
@@ -22,19 +22,19 @@ def test_a_key_in_a_file_is_ready_and_names_its_certificate(kit):
 
 
 def test_a_wrong_password_is_distinguished_from_a_missing_key(kit):
-    assert refused(lambda: kit.signer.ready(CHAIRMAN, "sai", AT)) == "wrong_secret"
-    assert refused(lambda: kit.signer.ready(CHAIRMAN, "", AT)) == "wrong_secret"
-    assert refused(lambda: kit.signer.ready("ai-do", SECRET, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: kit.signer.ready(CHAIRMAN, "sai", AT)) == "wrong_secret"
+    assert catch_refusal_code(lambda: kit.signer.ready(CHAIRMAN, "", AT)) == "wrong_secret"
+    assert catch_refusal_code(lambda: kit.signer.ready("ai-do", SECRET, AT)) == "key_missing"
 
 
 @pytest.mark.parametrize("secret", ["a\0b", f"{SECRET}\0", "a\ud800"], ids=ascii)
 def test_a_password_that_no_key_can_have_is_wrong(kit, secret):
-    assert refused(lambda: kit.signer.ready(CHAIRMAN, secret, AT)) == "wrong_secret"
+    assert catch_refusal_code(lambda: kit.signer.ready(CHAIRMAN, secret, AT)) == "wrong_secret"
 
 
 @pytest.mark.parametrize("holder", ["../keys/chu-tich", "", "chu-tich\n", "a/b", ".", "chu tich"])
 def test_a_holder_never_leads_out_of_the_folder(kit, holder):
-    assert refused(lambda: kit.signer.ready(holder, SECRET, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: kit.signer.ready(holder, SECRET, AT)) == "key_missing"
 
 
 def test_without_a_folder_there_is_no_key_and_no_picture():
@@ -57,29 +57,29 @@ def test_a_file_may_lie_elsewhere(own_kit):
 @pytest.mark.parametrize("says", ["module = 1", "key = [", 'module = "m"\ntoken = "t"\n'])
 def test_a_misconfigured_key_counts_as_missing(own_kit, says):
     (own_kit.folder / "keys" / f"{CHAIRMAN}.toml").write_text(says, encoding="utf-8")
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
 
 
 def test_a_certificate_out_of_its_time_signs_nothing(own_kit):
     from_, to = datetime(2023, 1, 1, tzinfo=UTC), datetime(2023, 12, 31, tzinfo=UTC)
     own_kit.save_key(CHAIRMAN, own_kit.authority.issue("Cũ", "p256", from_, to))
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_expired"
-    assert refused(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_expired"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_expired"
+    assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_expired"
     early = datetime(2022, 12, 31, tzinfo=UTC)
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, early)) == "certificate_expired"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, early)) == "certificate_expired"
 
 
 def test_a_revoked_certificate_signs_nothing_once_the_list_is_here(own_kit):
     own_kit.signer.ready(CHAIRMAN, SECRET, AT)
     own_kit.revoke(own_kit.chairman, datetime(2024, 1, 4, tzinfo=UTC))
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_revoked"
-    assert refused(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_revoked"
 
 
 def test_an_untrusted_certificate_signs_nothing(own_kit, tmp_path):
     untrusted = SigningKit(tmp_path / "stranger")
     own_kit.save_key(CHAIRMAN, untrusted.chairman)
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
 
 
 @needs_softhsm
@@ -96,11 +96,11 @@ def test_a_key_on_a_token_signs_as_one_in_a_file_does(kit, on_token):
 @needs_softhsm
 @pytest.mark.parametrize("on_token", ["p256"], indirect=True)
 def test_a_wrong_pin_and_a_token_pulled_out_are_told_apart(kit, tokens, on_token):
-    assert refused(lambda: kit.signer.ready(on_token, "0000", AT)) == "wrong_secret"
-    assert refused(lambda: kit.signer.ready(on_token, "", AT)) == "wrong_secret"
+    assert catch_refusal_code(lambda: kit.signer.ready(on_token, "0000", AT)) == "wrong_secret"
+    assert catch_refusal_code(lambda: kit.signer.ready(on_token, "", AT)) == "wrong_secret"
     kit.signer.ready(on_token, PIN, AT)
     tokens.pull_out()
-    assert refused(lambda: kit.signer.ready(on_token, PIN, AT)) == "token_absent"
+    assert catch_refusal_code(lambda: kit.signer.ready(on_token, PIN, AT)) == "token_absent"
     tokens.put_back()
     kit.signer.ready(on_token, PIN, AT)
 
@@ -108,13 +108,13 @@ def test_a_wrong_pin_and_a_token_pulled_out_are_told_apart(kit, tokens, on_token
 @needs_softhsm
 @pytest.mark.parametrize("on_token", ["unplugged"], indirect=True)
 def test_a_token_that_was_never_there_is_absent(kit, on_token):
-    assert refused(lambda: kit.signer.ready(on_token, PIN, AT)) == "token_absent"
+    assert catch_refusal_code(lambda: kit.signer.ready(on_token, PIN, AT)) == "token_absent"
 
 
 def test_a_module_that_is_not_there_is_an_absent_token(own_kit):
     key_file = own_kit.folder / "keys" / f"{ON_TOKEN}.toml"
     key_file.write_text('module = "/nowhere/p11.so"\ntoken = "t"\nkey = "k"\n', encoding="utf-8")
-    assert refused(lambda: own_kit.signer.ready(ON_TOKEN, PIN, AT)) == "token_absent"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(ON_TOKEN, PIN, AT)) == "token_absent"
 
 
 @needs_softhsm
@@ -123,7 +123,7 @@ def test_a_key_with_the_wrong_certificate_is_found_before_a_number_is_given(kit,
     tokens.plug_in("mixed-up")
     mixed_up = replace(kit.authority.issue("Nhầm"), key=new_key())
     tokens.put("mixed-up", mixed_up)
-    assert refused(lambda: kit.signer.ready(on_token, PIN, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: kit.signer.ready(on_token, PIN, AT)) == "key_missing"
 
 
 def test_no_refusal_and_no_log_reveals_the_secret(kit, caplog):

@@ -21,7 +21,7 @@ from tests.adapters.documents.signing.kit import (
     OFFICE,
     SECRET,
     SigningKit,
-    refused,
+    catch_refusal_code,
 )
 from tests.support.papers.pki import write_trust
 from tests.support.papers.time_stamps import TimeStamps, time_stamps
@@ -77,8 +77,8 @@ def test_a_failing_timestamp_authority_stops_signing_and_is_checked_before_numbe
     wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
     authority.is_away = True
     try:
-        assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "time_stamp_absent"
-        assert refused(lambda: signer.sign(kit.paper, wish, SECRET)) == "time_stamp_absent"
+        assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "time_stamp_absent"
+        assert catch_refusal_code(lambda: signer.sign(kit.paper, wish, SECRET)) == "time_stamp_absent"
     finally:
         authority.is_away = False
     assert isinstance(signer.ready(CHAIRMAN, SECRET, AT), Certificate)
@@ -114,19 +114,19 @@ def test_a_time_that_nobody_attests_cannot_be_set_back(own_kit):
     own_kit.revoke(own_kit.chairman, AT + timedelta(days=1))
     (facts,) = own_kit.checker.examine(signed).signatures
     assert facts.trusted, "as of the time it claims"
-    assert refused(lambda: own_kit.check(signed)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: own_kit.check(signed)) == "certificate_revoked"
 
 
 def test_the_clock_is_used_where_no_time_is_attested(own_kit):
     signed = own_kit.signed
     own_kit.checker = PadesChecker(own_kit.trust, lambda: datetime(2050, 1, 1, tzinfo=UTC))
-    assert refused(lambda: own_kit.check(signed)) == "certificate_expired"
+    assert catch_refusal_code(lambda: own_kit.check(signed)) == "certificate_expired"
 
 
 def test_a_revocation_list_is_required(own_kit):
     for file in (own_kit.folder / "trust" / "crls").iterdir():
         file.unlink()
-    assert refused(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
     write_trust(own_kit.folder / "trust", own_kit.root, own_kit.authority)
     own_kit.signer.ready(CHAIRMAN, SECRET, AT)
 
@@ -158,5 +158,5 @@ def test_a_revoked_time_stamp_authority_attests_nothing(own_kit):
         signer = signer_of(own_kit, answering, PadesLevel.LONG_TERM)
         signed = signer.sign(own_kit.paper, wish, SECRET)
         own_kit.revoke(stamping, AT - timedelta(days=1))
-        assert refused(lambda: signer.sign(own_kit.paper, wish, SECRET)) == "certificate_revoked"
+        assert catch_refusal_code(lambda: signer.sign(own_kit.paper, wish, SECRET)) == "certificate_revoked"
     assert not own_kit.checker.examine(signed).signatures[0].time_attested

@@ -9,7 +9,15 @@ from pypdf import PdfReader
 
 from suyton.adapters.documents.rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.signing.kit import CHAIRMAN, DATED, FIELDS, NUMBER_GIVEN, OFFICE, refused, render_decision
+from tests.adapters.documents.signing.kit import (
+    CHAIRMAN,
+    DATED,
+    FIELDS,
+    NUMBER_GIVEN,
+    OFFICE,
+    catch_refusal_code,
+    render_decision,
+)
 
 
 def test_a_paper_is_prepared_with_all_later_fields_empty(kit):
@@ -118,12 +126,12 @@ def test_a_number_filled_in_again_after_the_seal_is_found(kit):
 
 
 def test_a_field_is_signed_once(kit):
-    assert refused(lambda: kit.signed_by(CHAIRMAN, kit.signed)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, kit.signed)) == "document_altered"
 
 
 def test_what_is_no_prepared_paper_is_not_signed(kit):
-    assert refused(lambda: kit.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
-    assert refused(lambda: kit.signed_by(CHAIRMAN, render_decision().pdf)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
+    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, render_decision().pdf)) == "document_altered"
 
 
 def _text(pdf: bytes) -> str:

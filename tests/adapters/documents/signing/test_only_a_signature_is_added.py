@@ -23,7 +23,7 @@ from tests.adapters.documents.signing.kit import (
     NUMBER_GIVEN,
     OFFICE,
     SigningKit,
-    refused,
+    catch_refusal_code,
     render_decision,
 )
 
@@ -108,36 +108,36 @@ def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(kit, place):
 )
 def test_a_box_that_could_hide_or_add_words_is_refused(kit, place):
     elsewhere = signed_in_a_box(kit, kit.paper, place)
-    assert refused(lambda: kit.check(elsewhere)) == "signature_covers"
+    assert catch_refusal_code(lambda: kit.check(elsewhere)) == "signature_covers"
 
 
 def test_a_signature_that_lets_no_number_follow_is_refused(kit):
     locking = signed_outside(kit, kit.paper, "Signature1", certify=MDPPerm.NO_CHANGES)
-    assert refused(lambda: kit.check(locking)) == "signature_locks"
+    assert catch_refusal_code(lambda: kit.check(locking)) == "signature_locks"
 
 
 def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_offices(kit):
     sealed_first = kit.signed_by(OFFICE, kit.paper)
-    assert refused(lambda: kit.check(sealed_first, kit.office)) == "not_signed"
+    assert catch_refusal_code(lambda: kit.check(sealed_first, kit.office)) == "not_signed"
     mine, checked = (kit.chairman.fingerprint,), kit.checker.check_added
-    assert refused(lambda: checked(kit.paper, kit.signed, SEAL, mine)) == "not_signed"
+    assert catch_refusal_code(lambda: checked(kit.paper, kit.signed, SEAL, mine)) == "not_signed"
 
 
 def test_the_same_file_back_is_not_signed(kit):
-    assert refused(lambda: kit.check(kit.paper)) == "not_signed"
-    assert refused(lambda: kit.check(kit.paper + b"\n% nothing\n")) == "not_signed"
+    assert catch_refusal_code(lambda: kit.check(kit.paper)) == "not_signed"
+    assert catch_refusal_code(lambda: kit.check(kit.paper + b"\n% nothing\n")) == "not_signed"
 
 
 def test_another_certificate_than_the_bound_one_is_refused(kit):
-    assert refused(lambda: kit.check(kit.signed, kit.office)) == "wrong_certificate"
+    assert catch_refusal_code(lambda: kit.check(kit.signed, kit.office)) == "wrong_certificate"
     checked = kit.checker.check_added
-    assert refused(lambda: checked(kit.paper, kit.signed, SIGNATURE, ())) == "wrong_certificate"
+    assert catch_refusal_code(lambda: checked(kit.paper, kit.signed, SIGNATURE, ())) == "wrong_certificate"
 
 
 def test_a_certificate_that_nobody_here_trusts_is_refused(kit, own_kit):
     mine = (kit.chairman.fingerprint,)
     checked = own_kit.checker.check_added
-    refusal = refused(lambda: checked(kit.paper, kit.signed, SIGNATURE, mine))
+    refusal = catch_refusal_code(lambda: checked(kit.paper, kit.signed, SIGNATURE, mine))
     assert refusal == "certificate_untrusted"
 
 
@@ -145,26 +145,26 @@ def test_a_file_saved_again_is_altered_even_if_it_looks_the_same(kit):
     writer = PdfWriter(clone_from=PdfReader(BytesIO(kit.signed)))
     out = BytesIO()
     writer.write(out)
-    assert refused(lambda: kit.check(out.getvalue())) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(out.getvalue())) == "document_altered"
 
 
 def test_another_prepared_paper_is_altered(kit):
     other = FIELDS.fill_number_and_date(kit.paper, "1/QĐ-UBND", DATED)
-    refusal = refused(lambda: kit.checker.check_added(other, kit.signed, SIGNATURE, ()))
+    refusal = catch_refusal_code(lambda: kit.checker.check_added(other, kit.signed, SIGNATURE, ()))
     assert refusal == "document_altered"
 
 
 def test_a_number_filled_in_before_signing_is_altered(kit):
     signed = kit.signed_by(CHAIRMAN, FIELDS.fill_number_and_date(kit.paper, NUMBER_GIVEN, DATED))
-    assert refused(lambda: kit.check(signed)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(signed)) == "document_altered"
 
 
 def test_a_number_filled_in_after_signing_is_altered_too(kit):
-    assert refused(lambda: kit.check(kit.numbered)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(kit.numbered)) == "document_altered"
 
 
 def test_two_signatures_at_once_are_refused(kit):
-    assert refused(lambda: kit.check(kit.signed_by(OFFICE, kit.signed))) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(kit.signed_by(OFFICE, kit.signed))) == "document_altered"
 
 
 def with_a_note(pdf: bytes) -> bytes:
@@ -186,9 +186,9 @@ def with_a_note(pdf: bytes) -> bytes:
 
 def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(kit):
     before = kit.signed_by(CHAIRMAN, with_a_note(kit.paper))
-    assert refused(lambda: kit.check(before)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(before)) == "document_altered"
     after = with_a_note(kit.signed)
-    assert refused(lambda: kit.check(after)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(after)) == "document_altered"
     (facts,) = kit.checker.examine(after).signatures
     assert (facts.intact, facts.covers_file) == (True, False)
     assert facts.fault == "document_altered"
@@ -199,14 +199,14 @@ def test_a_signature_over_another_content_is_found(kit):
     position = kit.signed.index(b"/MediaBox")
     altered = kit.signed.replace(b"/MediaBox", b"/MediaBoX", 1)
     assert altered[position : position + 9] == b"/MediaBoX"
-    assert refused(lambda: kit.check(altered)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(altered)) == "document_altered"
 
 
 def test_bytes_hidden_behind_the_signature_are_found(kit):
     end = kit.signed.index(b">", kit.signed.index(b"/Contents <"))
     altered = kit.signed[: end - 40] + b"DEADBEEF" + kit.signed[end - 32 :]
-    assert refused(lambda: kit.check(altered)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(altered)) == "document_altered"
 
 
 def test_garbage_after_the_signature_is_found(kit):
-    assert refused(lambda: kit.check(kit.signed + b"x" * 2000)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(kit.signed + b"x" * 2000)) == "document_altered"

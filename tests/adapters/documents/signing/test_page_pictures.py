@@ -6,7 +6,7 @@ import pytest
 from PIL import Image
 
 from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
-from tests.adapters.documents.signing.kit import DATED, NUMBER_GIVEN, refused
+from tests.adapters.documents.signing.kit import DATED, NUMBER_GIVEN, catch_refusal_code
 
 
 def test_every_page_is_described_with_its_number_its_date_and_its_seal(kit):
@@ -32,4 +32,4 @@ def test_a_page_is_a_picture_of_its_size_and_there_is_none_beyond_the_last(kit):
 
 
 def test_what_is_no_pdf_is_refused_as_damaged():
-    assert refused(lambda: extract_page_texts(b"no PDF at all")) == "document_damaged"
+    assert catch_refusal_code(lambda: extract_page_texts(b"no PDF at all")) == "document_damaged"

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.adapters.documents.signing.kit import refused
+from tests.adapters.documents.signing.kit import catch_refusal_code
 
 
 def with_too_small_a_size(pdf):
@@ -28,12 +28,12 @@ def with_an_unknown_kind_of_signature(pdf):
     ],
 )
 def test_a_refusal_names_and_logs_its_cause(kit, caplog, damage, code, logged):
-    assert refused(lambda: kit.check(damage(kit.signed))) == code
+    assert catch_refusal_code(lambda: kit.check(damage(kit.signed))) == code
     (record,) = (one for one in caplog.records if one.name == "suyton.signing")
     assert (record.levelname, record.getMessage()) == ("WARNING", f"signed_file.refused {code}")
     assert logged in record.cause
 
 
 def test_a_refusal_for_the_certificate_is_logged_without_its_holder(kit, caplog):
-    assert refused(lambda: kit.check(kit.signed, by=kit.office)) == "wrong_certificate"
+    assert catch_refusal_code(lambda: kit.check(kit.signed, by=kit.office)) == "wrong_certificate"
     assert caplog.messages == ["signed_file.refused wrong_certificate"]

@@ -23,7 +23,7 @@ from tests.adapters.documents.signing.kit import (
     OFFICE,
     SECRET,
     add_fields_as_released,
-    refused,
+    catch_refusal_code,
     render_decision,
 )
 from tests.adapters.documents.signing.test_only_a_signature_is_added import (
@@ -60,13 +60,13 @@ def test_a_seal_in_its_own_box_follows_a_signature_in_the_prepared_field(kit, pl
 def test_a_seal_that_reaches_the_words_beside_its_place_is_refused(kit):
     place = replace(PLACES[SEAL], left=PLACES[SEAL].left - 2)
     sealed = signed_in_a_box(kit, kit.numbered, place)
-    assert refused(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
+    assert catch_refusal_code(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
 
 def test_a_box_where_the_date_will_stand_is_refused(kit):
     date = PLACES[DATE]
     signed = signed_in_a_box(kit, kit.paper, replace(date, left=date.left + 20, top=date.top + 2, width=20, height=4))
-    assert refused(lambda: kit.check(signed)) == "signature_covers"
+    assert catch_refusal_code(lambda: kit.check(signed)) == "signature_covers"
 
 
 def test_a_second_box_that_nobody_signed_may_not_lie_on_the_text_either(kit):
@@ -74,7 +74,7 @@ def test_a_second_box_that_nobody_signed_may_not_lie_on_the_text_either(kit):
     box = convert_to_pdf_rect(revision, OVER_THE_TEXT)
     append_signature_field(revision, SigFieldSpec("Cover", 0, box))  # type: ignore[arg-type]
     sealed = kit.signed_by(OFFICE, revision.serialize_pdf())
-    assert refused(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
+    assert catch_refusal_code(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
 
 def test_a_page_may_list_its_annotations_by_reference(kit):
@@ -115,7 +115,7 @@ def test_no_other_permission_comes_in_with_a_signature(kit, certify):
     revision.root["/Perms"] = DictionaryObject({NameObject("/UR3"): DictionaryObject()})
     revision.update_root()
     signed = signed_outside(kit, revision.serialize_pdf(), SIGNATURE, certify=certify)
-    assert refused(lambda: kit.check(signed)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(signed)) == "document_altered"
 
 
 def with_a_freed_object(pdf, number):
@@ -139,7 +139,7 @@ def test_an_unused_object_number_may_be_freed_but_no_object(kit):
 
 def test_a_document_hashed_with_sha1_is_refused_for_that_and_not_called_altered(kit):
     signed = signed_outside(kit, kit.paper, SIGNATURE, digest="sha1")
-    assert refused(lambda: kit.check(signed)) == "weak_digest"
+    assert catch_refusal_code(lambda: kit.check(signed)) == "weak_digest"
     (found,) = kit.checker.examine(signed).signatures
     assert (found.fault, found.valid) == ("weak_digest", False)
     assert (found.intact, found.trusted, found.covers_file) == (True, True, True)
@@ -163,7 +163,7 @@ def test_a_paper_with_the_lock_of_the_released_version_is_sealed_in_the_prepared
     numbered = number(signed)
 
     in_a_box = signed_in_a_box(kit, numbered, FREE)
-    assert refused(lambda: check_seal(kit, numbered, in_a_box)) == "seal_field_required"
+    assert catch_refusal_code(lambda: check_seal(kit, numbered, in_a_box)) == "seal_field_required"
     for sealed in kit.signed_by(OFFICE, numbered), signed_outside(kit, numbered, SEAL):
         check_seal(kit, numbered, sealed)
         assert signature_errors(kit, sealed) == ["", ""]

@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing.keys import load_pkcs12_key
 from suyton.domain.errors import DocumentAltered
 from suyton.ports.documents import SIGNATURE
 from suyton.wording import Wording
-from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, refused
+from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, catch_refusal_code
 
 
 def sign(kit, writer, **options):
@@ -49,7 +49,7 @@ def test_a_certification_with_indirect_references_is_accepted_numbered_and_seale
 
 def test_such_a_reference_may_not_replace_an_object_of_the_paper(kit, monkeypatch):
     signed = certify_with_indirect_references(kit, monkeypatch, overwrites_text=True)
-    assert refused(lambda: kit.check(signed)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(signed)) == "document_altered"
 
 
 def test_a_signature_that_hides_the_prepared_box_is_refused_with_advice(kit):

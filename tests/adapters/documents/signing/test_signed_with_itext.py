@@ -15,7 +15,7 @@ from tests.adapters.documents.signing.kit import (
     OFFICE,
     SigningKit,
     add_fields_as_released,
-    refused,
+    catch_refusal_code,
 )
 from tests.adapters.documents.signing.test_other_readers import GOOD, pdfsig
 from tests.support.not_run import needs_itext, needs_pdfsig
@@ -107,13 +107,13 @@ def test_cades_is_accepted_too(office, digest):
 @pytest.mark.parametrize("way", [FIELD, ON_PLACE])
 def test_certifying_at_level_1_is_refused(office, way):
     paper = office.desk.paper
-    assert refused(lambda: office.hand_in(paper, SIGNATURE, way, certify=1)) == "signature_locks"
+    assert catch_refusal_code(lambda: office.hand_in(paper, SIGNATURE, way, certify=1)) == "signature_locks"
 
 
 @pytest.mark.parametrize("certify", [0, 2])
 def test_a_seal_may_not_certify_a_signed_file(office, certify):
     numbered = office.numbered(office.desk.paper, ON_PLACE, certify)
-    refusal = refused(lambda: office.hand_in(numbered, SEAL, ON_PLACE, certify=2))
+    refusal = catch_refusal_code(lambda: office.hand_in(numbered, SEAL, ON_PLACE, certify=2))
     assert refusal == "certified_too_late"
 
 
@@ -125,14 +125,14 @@ def test_a_seal_may_certify_the_test_page_where_it_is_the_first_signature(office
 @pytest.mark.parametrize("field", [SIGNATURE, SEAL])
 def test_sha1_as_the_digest_of_the_document_is_refused(office, field):
     paper = office.desk.paper if field == SIGNATURE else office.numbered(office.desk.paper, KEY, 0)
-    assert refused(lambda: office.hand_in(paper, field, ON_PLACE, digest="SHA-1")) == "weak_digest"
+    assert catch_refusal_code(lambda: office.hand_in(paper, field, ON_PLACE, digest="SHA-1")) == "weak_digest"
     weak = office.desk.checker.examine(office.sign(paper, field, ON_PLACE, digest="SHA-1"))
     assert (weak.signatures[-1].fault, weak.signatures[-1].intact) == ("weak_digest", True)
 
 
 def test_a_box_on_the_text_is_refused(office):
     signed = office.itext.sign(office.desk.paper, office.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2)
-    assert refused(lambda: office.desk.check(signed, office.keys[SIGNATURE])) == "signature_covers"
+    assert catch_refusal_code(lambda: office.desk.check(signed, office.keys[SIGNATURE])) == "signature_covers"
 
 
 @pytest.mark.parametrize("seal", WAYS)
@@ -140,6 +140,6 @@ def test_a_box_on_the_text_is_refused(office):
 def test_a_paper_of_the_released_version_goes_on(office, signature, certify, seal):
     numbered = office.numbered(add_fields_as_released(), signature, certify)
     if signature in {KEY, FIELD} and seal not in {KEY, FIELD}:
-        assert refused(lambda: office.hand_in(numbered, SEAL, seal)) == "seal_field_required"
+        assert catch_refusal_code(lambda: office.hand_in(numbered, SEAL, seal)) == "seal_field_required"
     else:
         office.assert_valid(office.hand_in(numbered, SEAL, seal))

@@ -13,7 +13,7 @@ from tests.adapters.documents.signing.kit import (
     FIELDS,
     NUMBER_GIVEN,
     OFFICE,
-    refused,
+    catch_refusal_code,
     render_decision,
 )
 from tests.support.not_run import needs_poppler
@@ -38,7 +38,7 @@ def test_filling_the_gap_in_a_paper_of_a_released_version_is_not_called_an_alter
     with patch("suyton.adapters.documents.signing.number_fields.Revision", SkippingRevision):
         paper = FIELDS.add_empty_fields(render_decision())
     signed = sign_with_poppler(paper, kit.chairman)
-    assert refused(lambda: kit.checker.check_added(paper, signed, SIGNATURE, ())) == "document_malformed"
+    assert catch_refusal_code(lambda: kit.checker.check_added(paper, signed, SIGNATURE, ())) == "document_malformed"
 
 
 class SkippingRevision(Revision):

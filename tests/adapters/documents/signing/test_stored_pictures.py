@@ -1,6 +1,6 @@
 """A picture that was stored without a check gives a clear error, before a number is spent."""
 
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, SECRET, refused
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, SECRET, catch_refusal_code
 from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 
@@ -9,7 +9,7 @@ def test_a_stored_picture_that_cannot_be_rendered_is_named(own_kit):
     for content, refusal in BAD_PICTURES:
         for name in ("chu-tich.png", "seal_bac-kan.png"):
             (keys / name).write_bytes(content)
-        assert refused(lambda: own_kit.signer.ready(OFFICE, SECRET, AT)) == refusal
-        assert refused(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == refusal
+        assert catch_refusal_code(lambda: own_kit.signer.ready(OFFICE, SECRET, AT)) == refusal
+        assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == refusal
     (keys / "chu-tich.png").write_bytes(GOOD_PICTURE)
     own_kit.check(own_kit.signed)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from openpyxl import Workbook
 
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 SAMPLES_DIR = Path(__file__).parents[1] / "kept_uploads"
 TEXT = "Báo cáo thành tích năm 2023\r\n"
@@ -62,7 +62,7 @@ WELL = {
     "doc": read_sample("doc"),
     "docx": read_sample("docx"),
     "odt": read_sample("odt"),
-    "pdf": pdf(),
+    "pdf": build_plain_pdf(),
     "xls": renamed_inside(read_sample("doc"), "WordDocument", "Workbook"),
     "xlsx": workbook(),
     "ods": changed(read_sample("odt"), mimetype=b"application/vnd.oasis.opendocument.spreadsheet"),

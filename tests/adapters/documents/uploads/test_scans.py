@@ -10,7 +10,7 @@ from PIL import Image
 from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
 from tests.factories.held_files import HeldFiles
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 
 def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
@@ -29,8 +29,8 @@ def read(*contents):
 
 
 def test_a_pdf_is_stored_as_it_is():
-    scan, content = read(pdf("scan"))
-    assert content == pdf("scan")
+    scan, content = read(build_plain_pdf("scan"))
+    assert content == build_plain_pdf("scan")
     assert not scan.has_image
 
 
@@ -66,7 +66,9 @@ def test_other_and_damaged_files_are_refused(content):
         read(content)
 
 
-@pytest.mark.parametrize("contents", [(pdf("1"), pdf("2")), (photo(), pdf()), (photo(),) * 41])
+@pytest.mark.parametrize(
+    "contents", [(build_plain_pdf("1"), build_plain_pdf("2")), (photo(), build_plain_pdf()), (photo(),) * 41]
+)
 def test_a_scan_in_several_pdfs_or_too_many_photos_is_refused(contents):
     with pytest.raises(ScanInParts):
         read(*contents)

@@ -19,7 +19,7 @@ from suyton.domain.procedure import Act
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, act, officer
+from tests.adapters.persistence.samples import LEADER, NOW, build_act, build_officer
 from tests.factories.databases import QUICK_HASHER
 from tests.support.not_run import needs_node
 
@@ -33,11 +33,11 @@ OTHER_VERIFIER = Path(__file__).parents[4] / "docs/check-case-file.mjs"
 def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
     """Export the case file of a nomination that was proposed with a letter and returned."""
     with Database.connect(sqlite_url, hasher=QUICK_HASHER, log_keys=LogKeys(KEY)) as database:
-        proposing = Act("k", officer("a"), NOW, attachments=(PAPER,))
+        proposing = Act("k", build_officer("a"), NOW, attachments=(PAPER,))
         proposed = nomination.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.cases.record_nomination(proposed)
         database.cases.record_nomination(samples.proposed("b"))
-        back = act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
+        back = build_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
         database.cases.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
         proofs = database.log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"

@@ -6,7 +6,7 @@ from suyton.adapters.persistence.queries.nomination_queries import NominationFil
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, act, later
+from tests.adapters.persistence.samples import NOW, add_to_now, build_act
 
 
 def test_honours_are_counted_by_sort_and_year(database):
@@ -25,7 +25,7 @@ def test_honours_are_counted_by_sort_and_year(database):
 def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     for number, (since, due) in enumerate(((0, 10), (40, 45), (100, 400))):
         case = samples.propose(database, f"u{number}")
-        samples.send_back(database, case, later(days=-since), later(days=-due))
+        samples.send_back(database, case, add_to_now(days=-since), add_to_now(days=-due))
     figures = database.records.compute_statistics(NominationFilter(year=1999), NOW + timedelta(hours=1))
     (waiting,) = figures.open
     assert (waiting.under_a_month, waiting.under_three, waiting.longer) == (1, 1, 1)
@@ -36,8 +36,8 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
 
 
 def test_the_days_at_each_stage_come_from_the_audit_log(database):
-    returned = samples.send_back(database, samples.propose(database), later(days=4))
-    last = act("again", samples.officer("ban-dan-toc"), later(days=5))
+    returned = samples.send_back(database, samples.propose(database), add_to_now(days=4))
+    last = build_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
     again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.cases.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
     pace = database.records.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
@@ -46,14 +46,14 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
 
 
 def test_what_a_province_has_on_hand_is_counted(database):
-    samples.send_back(database, samples.propose(database), due_at=later(days=5))
+    samples.send_back(database, samples.propose(database), due_at=add_to_now(days=5))
     for recorded in (samples.proposed("u2"), samples.proposed("u3", 2022)):
         database.cases.record_nomination(recorded)
     samples.store(database, NominationStage.AWARDED, "u4")
     database.cases.record_round(samples.opened_round())
     awaiting_council = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.cases.record_sitting(samples.convened((awaiting_council,)))
-    found = database.records.collect_metrics(later(days=6))
+    found = database.records.collect_metrics(add_to_now(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,
         ("nomination", "returned"): 1,

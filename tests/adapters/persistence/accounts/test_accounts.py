@@ -12,7 +12,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.errors import Unknown
 from tests.adapters.persistence.plain_sql import read_column
-from tests.adapters.persistence.samples import LONG_AGO, NOW, later
+from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now
 
 ACCOUNT = Account("ban-dan-toc", "ban-dan-toc", "Nguyễn Thị A")
 
@@ -79,38 +79,38 @@ def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
 
 def test_a_session_lasts_until_it_expires_or_is_ended(known):
     credentials = known.credentials
-    secret, session = credentials.create_session("ban-dan-toc", NOW, later(hours=8))
+    secret, session = credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
     assert known.callers.authenticate_by_session(secret, NOW).session == session
-    assert (session.account, session.expires_at) == (ACCOUNT, later(hours=8))
-    assert known.callers.authenticate_by_session(secret, later(hours=1)) is None, "nobody used it for an hour"
-    credentials.record_last_use(secret, later(hours=7.5))
-    assert known.callers.authenticate_by_session(secret, later(hours=7.9)) is not None
-    assert known.callers.authenticate_by_session(secret, later(hours=8)) is None
+    assert (session.account, session.expires_at) == (ACCOUNT, add_to_now(hours=8))
+    assert known.callers.authenticate_by_session(secret, add_to_now(hours=1)) is None, "nobody used it for an hour"
+    credentials.record_last_use(secret, add_to_now(hours=7.5))
+    assert known.callers.authenticate_by_session(secret, add_to_now(hours=7.9)) is not None
+    assert known.callers.authenticate_by_session(secret, add_to_now(hours=8)) is None
     assert known.callers.authenticate_by_session("x", NOW) is None
     credentials.end_session(secret)
     assert known.callers.authenticate_by_session(secret, NOW) is None
 
 
 def test_sessions_differ_in_secret_and_csrf(known):
-    opened = [known.credentials.create_session("ban-dan-toc", NOW, later(hours=8)) for _ in range(2)]
+    opened = [known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8)) for _ in range(2)]
     assert len({value for secret, session in opened for value in (secret, session.csrf)}) == 4
     assert all(len(secret) >= 43 for secret, _ in opened)
 
 
 def test_expired_sessions_are_swept_out_at_the_next_sign_in(known):
-    known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
-    known.credentials.create_session("ban-dan-toc", later(hours=9), later(hours=17))
+    known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
+    known.credentials.create_session("ban-dan-toc", add_to_now(hours=9), add_to_now(hours=17))
     assert read_column(known, "SELECT count(*) FROM sessions") == [1]
 
 
 def test_a_token_works_until_it_expires_or_is_revoked(known):
     credentials = known.credentials
-    secret, token = credentials.issue_token("ban-dan-toc", "máy", NOW, later(days=1))
-    lasting, other = credentials.issue_token("ban-dan-toc", "khác", later(hours=1), None)
+    secret, token = credentials.issue_token("ban-dan-toc", "máy", NOW, add_to_now(days=1))
+    lasting, other = credentials.issue_token("ban-dan-toc", "khác", add_to_now(hours=1), None)
     found = known.callers.authenticate_by_token(secret, NOW)
     assert (found.account, found.token) == (ACCOUNT, token)
-    assert known.callers.authenticate_by_token(secret, later(days=1)) is None
-    assert known.callers.authenticate_by_token(lasting, later(days=999)).token == other
+    assert known.callers.authenticate_by_token(secret, add_to_now(days=1)) is None
+    assert known.callers.authenticate_by_token(lasting, add_to_now(days=999)).token == other
     assert credentials.list_api_tokens("ban-dan-toc") == (other, token)
     with pytest.raises(Unknown):
         credentials.revoke_token("so-y-te", token.id)
@@ -121,7 +121,7 @@ def test_a_token_works_until_it_expires_or_is_revoked(known):
 
 
 def test_secrets_are_stored_as_hashes_only(known):
-    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
+    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     with known.engine.connect() as connection:
         stored = [
@@ -132,7 +132,7 @@ def test_secrets_are_stored_as_hashes_only(known):
 
 
 def test_an_inactive_account_opens_nothing(known):
-    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
+    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
     assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
@@ -142,13 +142,13 @@ def test_an_inactive_account_opens_nothing(known):
 
 def test_an_actor_holds_all_their_appointments(known):
     first = Appointment(Role.UNIT_OFFICER, "ban-dan-toc", LONG_AGO)
-    second = Appointment(Role.BLOC_LEADER, "vhxh", NOW, later(days=365))
+    second = Appointment(Role.BLOC_LEADER, "vhxh", NOW, add_to_now(days=365))
     for appointment in (second, first, first):
         known.accounts.add_appointment("ban-dan-toc", appointment)
     actor = known.accounts.get_actor("ban-dan-toc")
     assert (actor.account_id, actor.name) == ("ban-dan-toc", "Nguyễn Thị A")
     assert actor.appointments == (first, second)
-    ended = replace(second, valid_to=later(days=1))
+    ended = replace(second, valid_to=add_to_now(days=1))
     known.accounts.add_appointment("ban-dan-toc", ended)
     assert known.accounts.get_actor("ban-dan-toc").appointments == (first, ended)
 
@@ -162,6 +162,6 @@ def test_somebody_unknown_is_unknown(database):
     with pytest.raises(Unknown):
         database.accounts.add_appointment("x", appointment)
     with pytest.raises(Unknown):
-        database.credentials.create_session("x", NOW, later(hours=8))
+        database.credentials.create_session("x", NOW, add_to_now(hours=8))
     with pytest.raises(Unknown):
         database.credentials.issue_token("x", "máy", NOW, None)

@@ -9,9 +9,9 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, later, someone
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, add_to_now, build_actor
 
-SOON_OVER = replace(ASSIGNMENT, valid_to=later(hours=1))
+SOON_OVER = replace(ASSIGNMENT, valid_to=add_to_now(hours=1))
 
 
 def _end(key: str, actor: Actor, at: datetime) -> Act:
@@ -20,18 +20,18 @@ def _end(key: str, actor: Actor, at: datetime) -> Act:
 
 def test_giving_twice_gives_once_even_after_it_has_run_out(database):
     first = database.accounts.record_signing_assignment(SOON_OVER, CHAIRMAN, "give", NOW)
-    assert database.accounts.record_signing_assignment(SOON_OVER, CHAIRMAN, "give", later(days=9)) == first
+    assert database.accounts.record_signing_assignment(SOON_OVER, CHAIRMAN, "give", add_to_now(days=9)) == first
     assert len(database.records.list_chain_entries("assignment:a1")) == 1
 
 
 def test_ending_twice_ends_once_and_answers_the_same(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
-    first = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
-    assert database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=2))) == first
+    first = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, add_to_now(hours=1)))
+    assert database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, add_to_now(hours=2))) == first
     (stored,) = database.accounts.list_signing_assignments("bac-kan")
-    assert stored.valid_to == later(hours=1)
+    assert stored.valid_to == add_to_now(hours=1)
     with pytest.raises(WrongStage):
-        database.accounts.revoke_assignment("a1", _end("end again", CHAIRMAN, later(hours=2)))
+        database.accounts.revoke_assignment("a1", _end("end again", CHAIRMAN, add_to_now(hours=2)))
 
 
 def test_a_key_belongs_to_one_act_of_one_person(database):
@@ -57,7 +57,7 @@ def test_no_account_may_bear_the_name_of_the_process(database):
 def test_both_acts_are_in_the_audit_log_with_the_signer(database):
     given = database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
-    ended = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
+    ended = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, add_to_now(hours=1)))
     chain = database.records.list_chain_entries("assignment:a1")
     assert [hashed.hash for hashed in chain] == [given.hash, ended.hash]
     assert [hashed.entry.tag for hashed in chain] == ["chairman:assignment:given", "chairman:assignment:revoked"]
@@ -73,12 +73,12 @@ def test_an_assignment_that_is_there_or_not_there(database):
 
 
 def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
-    elsewhere = someone("chu-tich", (Role.CHAIRMAN, "cao-bang"))
-    for actor in (SIGNER, elsewhere, someone("chu-tich")):
+    elsewhere = build_actor("chu-tich", (Role.CHAIRMAN, "cao-bang"))
+    for actor in (SIGNER, elsewhere, build_actor("chu-tich")):
         with pytest.raises(NotAuthorised):
             database.accounts.record_signing_assignment(ASSIGNMENT, actor, "k1", NOW)
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "k1", NOW)
-    for actor in (SIGNER, elsewhere, someone("chu-tich")):
+    for actor in (SIGNER, elsewhere, build_actor("chu-tich")):
         with pytest.raises(NotAuthorised):
             database.accounts.revoke_assignment("a1", _end("k2", actor, NOW))
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
@@ -87,12 +87,12 @@ def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
 def test_a_revocation_ends_the_signers_overlapping_assignments(database):
     periods = {"a1": (0, 10), "live": (0, 30), "inside": (5, 8), "after": (10, 20)}
     for name, (start, end) in periods.items():
-        one = replace(ASSIGNMENT, id=name, valid_from=later(days=start), valid_to=later(days=end))
+        one = replace(ASSIGNMENT, id=name, valid_from=add_to_now(days=start), valid_to=add_to_now(days=end))
         database.accounts.record_signing_assignment(one, CHAIRMAN, name, NOW)
-    now = later(hours=1)
+    now = add_to_now(hours=1)
     receipts = {database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"}
     ends = {one.id: one.valid_to for one in database.accounts.list_signing_assignments("bac-kan")}
-    assert ends == {"a1": now, "live": now, "inside": now, "after": later(days=20)}
+    assert ends == {"a1": now, "live": now, "inside": now, "after": add_to_now(days=20)}
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", now) is None
     assert (len(receipts), len(database.records.list_chain_entries("assignment:live"))) == (1, 2)
     assert list(database.records.find_broken_audit_links()) == []
@@ -100,7 +100,7 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
 
 def test_revoking_a_coming_assignment_leaves_the_live_one(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
-    coming = replace(ASSIGNMENT, id="a2", valid_from=later(days=1))
+    coming = replace(ASSIGNMENT, id="a2", valid_from=add_to_now(days=1))
     database.accounts.record_signing_assignment(coming, CHAIRMAN, "give", NOW)
     database.accounts.revoke_assignment("a2", _end("end", CHAIRMAN, NOW))
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT

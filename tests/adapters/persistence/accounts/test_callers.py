@@ -5,20 +5,20 @@ from datetime import date
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
-from tests.adapters.persistence.samples import NOW, later, someone
-from tests.factories.databases import settle
+from tests.adapters.persistence.samples import NOW, add_to_now, build_actor
+from tests.factories.databases import set_up_province
 from tests.support.statements import sent_to
 
 
 def test_every_account_is_identified_in_one_query(database):
-    settle(database)
+    set_up_province(database)
     accounts = database.accounts
     accounts.save_account(Account("no-role", "no-role", "Người mới"), None)
     provinces = {one.id: one for one in database.records.list_provinces()}
     roles = set()
     for account in accounts.list_accounts():
         token, _ = database.credentials.issue_token(account.id, "test", NOW, None)
-        cookie, _ = database.credentials.create_session(account.id, NOW, later(hours=1))
+        cookie, _ = database.credentials.create_session(account.id, NOW, add_to_now(hours=1))
         with sent_to(database.engine) as sent:
             found = (
                 database.callers.authenticate_by_token(token, NOW),
@@ -32,12 +32,12 @@ def test_every_account_is_identified_in_one_query(database):
 
 
 def test_a_merger_counts_from_the_next_request(database):
-    settle(database)
+    set_up_province(database)
     token, _ = database.credentials.issue_token("so-y-te", "test", NOW, None)
     before = database.callers.authenticate_by_token(token, NOW).actor
-    office = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    office = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     ending = UnitEnding(date(2025, 3, 1), "1/QĐ-UBND", "so-y-te")
-    database.units.merge_or_dissolve("ban-dan-toc", ending, office, "merger", later(days=900))
+    database.units.merge_or_dissolve("ban-dan-toc", ending, office, "merger", add_to_now(days=900))
     after = database.callers.authenticate_by_token(token, NOW).actor
     assert after == database.accounts.get_actor("so-y-te")
     gained = set(after.appointments) - set(before.appointments)

@@ -26,7 +26,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, RULE, later, officer, someone
+from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor, build_officer
 
 BALLOT = samples.unit_ballot()
 CHAIN = f"ballot:{BALLOT.id}"
@@ -50,16 +50,16 @@ def test_a_ballot_is_stored_as_it_was_opened(opened):
 
 
 def test_opening_twice_changes_nothing(opened):
-    opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
+    opened.box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
     opened.box.open(BALLOT, "open", NOW)
     assert opened.box.turnout(BALLOT.id).cast == 1
     assert len(opened.records.list_chain_entries(CHAIN)) == 2
 
 
 def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
-    receipt = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1))
+    receipt = opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1))
     entry = opened.records.list_chain_entries(CHAIN)[-1]
-    assert (receipt.voter_id, receipt.cast_at) == ("u1", later(hours=1))
+    assert (receipt.voter_id, receipt.cast_at) == ("u1", add_to_now(hours=1))
     assert (receipt.sequence, receipt.hash) == (entry.sequence, entry.hash)
     assert (entry.entry.tag, entry.entry.account_id) == ("voter:ballot:cast", "u1")
     (word,) = opened.outbox.list_pending_updates(10)
@@ -68,24 +68,24 @@ def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
 
 
 def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened):
-    first = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1)) == first
+    first = opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    assert opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1)) == first
     assert opened.box.turnout(BALLOT.id).cast == 1
     assert len(opened.outbox.list_pending_updates(10)) == 1
-    opened.box.close(BALLOT.id, "close", later(hours=2))
-    assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=3)) == first
+    opened.box.close(BALLOT.id, "close", add_to_now(hours=2))
+    assert opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=3)) == first
 
 
 def test_a_second_paper_from_the_same_unit_is_refused(opened):
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    other_officer = someone("another", (Role.UNIT_OFFICER, "u1"))
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    other_officer = build_actor("another", (Role.UNIT_OFFICER, "u1"))
     with pytest.raises(AlreadyVoted):
         opened.box.cast(BALLOT.id, other_officer, NO, "another:k", NOW)
     assert opened.box.turnout(BALLOT.id).cast == 1
 
 
 def test_an_officer_of_two_units_votes_once_for_each(opened):
-    both = someone("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
+    both = build_actor("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
     voted = [opened.box.cast(BALLOT.id, both, YES, f"both:{n}", NOW).voter_id for n in range(2)]
     assert voted == ["u0", "u2"]
     with pytest.raises(AlreadyVoted):
@@ -93,26 +93,26 @@ def test_an_officer_of_two_units_votes_once_for_each(opened):
 
 
 def test_a_key_of_somebody_else_gives_no_receipt(opened):
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "k", NOW)
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "k", NOW)
     with pytest.raises(IdempotencyKeyReused):
-        opened.box.cast(BALLOT.id, officer("u2"), YES, "k", NOW)
+        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "k", NOW)
 
 
 REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
-    (NotOnRoll, officer("u9"), YES, 1),
-    (NotOnRoll, someone("u1"), YES, 1),
+    (NotOnRoll, build_officer("u9"), YES, 1),
+    (NotOnRoll, build_actor("u1"), YES, 1),
     (NotOnRoll, SYSTEM_ACTOR, YES, 1),
-    (PaperIncomplete, officer("u1"), dict(list(YES.items())[:1]), 1),
-    (PaperForeign, officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
-    (BallotNotOpen, officer("u1"), YES, -1),
-    (BallotClosed, officer("u1"), YES, 48),
+    (PaperIncomplete, build_officer("u1"), dict(list(YES.items())[:1]), 1),
+    (PaperForeign, build_officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
+    (BallotNotOpen, build_officer("u1"), YES, -1),
+    (BallotClosed, build_officer("u1"), YES, 48),
 ]
 
 
 @pytest.mark.parametrize(("fault", "actor", "choices", "hour"), REFUSED)
 def test_a_paper_that_may_not_go_in_leaves_no_trace(opened, fault, actor, choices, hour):
     with pytest.raises(fault):
-        opened.box.cast(BALLOT.id, actor, choices, "k", later(hours=hour))
+        opened.box.cast(BALLOT.id, actor, choices, "k", add_to_now(hours=hour))
     assert opened.box.turnout(BALLOT.id).cast == 0
     assert opened.outbox.list_pending_updates(10) == ()
     assert len(opened.records.list_chain_entries(CHAIN)) == 1
@@ -120,26 +120,26 @@ def test_a_paper_that_may_not_go_in_leaves_no_trace(opened, fault, actor, choice
 
 def test_a_ballot_that_is_not_there_is_unknown(database):
     with pytest.raises(Unknown):
-        database.box.cast("x", officer("u1"), YES, "k", NOW)
+        database.box.cast("x", build_officer("u1"), YES, "k", NOW)
     with pytest.raises(Unknown):
         database.box.turnout("x")
 
 
 def test_a_closed_box_takes_no_paper_and_closing_again_says_the_same(opened):
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    closed = opened.box.close(BALLOT.id, "close", later(hours=1))
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    closed = opened.box.close(BALLOT.id, "close", add_to_now(hours=1))
     assert closed.cast == 1
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, officer("u2"), YES, "u2:k", later(hours=1))
+        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(hours=1))
     with pytest.raises(BallotClosed):
-        opened.box.extend(BALLOT.id, later(days=9), "extend", later(hours=1))
-    assert opened.box.close(BALLOT.id, "close", later(hours=2)) == closed
+        opened.box.extend(BALLOT.id, add_to_now(days=9), "extend", add_to_now(hours=1))
+    assert opened.box.close(BALLOT.id, "close", add_to_now(hours=2)) == closed
 
 
 def test_papers_are_given_from_a_closed_box_only(opened):
     receipts = [
-        opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW),
-        opened.box.cast(BALLOT.id, officer("u2"), NO, "u2:k", NOW),
+        opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW),
+        opened.box.cast(BALLOT.id, build_officer("u2"), NO, "u2:k", NOW),
     ]
     with pytest.raises(WrongStage):
         opened.box.papers(BALLOT.id)
@@ -150,7 +150,7 @@ def test_papers_are_given_from_a_closed_box_only(opened):
 
 
 def test_the_count_is_stored_and_published_with_its_entry(opened):
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     published = _count([YES], ("ab" * 32,))
     with pytest.raises(WrongStage):
         opened.box.record_count(published, "count", NOW)
@@ -176,27 +176,27 @@ def _count(papers: list[Choices], paper_hashes: tuple[str, ...]) -> PublishedCou
 
 
 def test_an_extension_keeps_the_box_open_longer(opened):
-    opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
-    opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
-    assert opened.records.get_ballot_view(BALLOT.id).ballot.closes_at == later(days=4)
+    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
+    assert opened.records.get_ballot_view(BALLOT.id).ballot.closes_at == add_to_now(days=4)
     assert len(opened.records.list_chain_entries(CHAIN)) == 3
 
 
 def test_an_extension_applies_where_papers_were_cast_before_it(opened):
-    opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
-    opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
+    opened.box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
+    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, officer("u2"), YES, "u2:k", later(days=4))
+        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(days=4))
 
 
 def test_each_voter_has_a_task_until_the_paper_is_in(opened):
-    task = opened.records.list_user_tasks(officer("u1"), NOW)[0]
-    assert (task.act, task.until, task.subject) == ("cast", later(days=2), CHAIN)
-    opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
-    assert {task.until for task in opened.records.list_case_tasks(CHAIN)} == {later(days=4)}
-    opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+    task = opened.records.list_user_tasks(build_officer("u1"), NOW)[0]
+    assert (task.act, task.until, task.subject) == ("cast", add_to_now(days=2), CHAIN)
+    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    assert {task.until for task in opened.records.list_case_tasks(CHAIN)} == {add_to_now(days=4)}
+    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     assert [task.scope_id for task in opened.records.list_case_tasks(CHAIN)] == ["u0", "u2"]
     opened.box.close(BALLOT.id, "close", NOW)
     assert opened.records.list_case_tasks(CHAIN) == ()
@@ -209,8 +209,8 @@ def _council_ballot() -> Ballot:
 
 def test_a_council_member_votes_in_person(database):
     database.box.open(_council_ballot(), "open", NOW)
-    member = someone("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
-    other = someone("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
+    member = build_actor("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
+    other = build_actor("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
     assert [task.account_id for task in database.records.list_user_tasks(member, NOW)] == ["uv-1"]
     assert database.records.list_user_tasks(other, NOW) == ()
     database.box.cast("s-1.b1", member, YES, "uv-1:k", NOW)
@@ -223,16 +223,16 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
     for number in range(3):
         login = f"uv-{number}"
         database.accounts.save_account(Account(login, login, login), "mật khẩu")
-        seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, later(days=1) if number == 2 else None)
+        seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, add_to_now(days=1) if number == 2 else None)
         database.accounts.add_appointment(login, seat)
     database.box.open(_council_ballot(), "open", NOW)
     assert database.records.list_ex_members_with_vote_tasks(NOW) == {}
-    assert database.records.list_ex_members_with_vote_tasks(later(days=1)) == {"sitting:s-1": ("uv-2",)}
+    assert database.records.list_ex_members_with_vote_tasks(add_to_now(days=1)) == {"sitting:s-1": ("uv-2",)}
 
 
 def test_the_outbox_forgets_what_was_sent(opened):
     for unit_id in ("u0", "u1", "u2"):
-        opened.box.cast(BALLOT.id, officer(unit_id), YES, f"{unit_id}:k", NOW)
+        opened.box.cast(BALLOT.id, build_officer(unit_id), YES, f"{unit_id}:k", NOW)
     words = opened.outbox.list_pending_updates(2)
     assert [word.turnout.cast for word in words] == [1, 2]
     opened.outbox.delete_sent_updates([word.id for word in words])
@@ -257,11 +257,11 @@ def test_a_ballots_own_rules_are_stored_with_it(marking):
 def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(marking):
     first, second = YES
     with pytest.raises(TooManyMarks):
-        marking.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+        marking.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     assert marking.box.turnout(BALLOT.id).cast == 0
-    marking.box.cast(BALLOT.id, officer("u1"), {second: Choice.YES}, "u1:again", NOW)
-    marking.box.cast(BALLOT.id, officer("u2"), {}, "u2:k", NOW)
-    marking.box.close(BALLOT.id, "close", later(hours=1))
+    marking.box.cast(BALLOT.id, build_officer("u1"), {second: Choice.YES}, "u1:again", NOW)
+    marking.box.cast(BALLOT.id, build_officer("u2"), {}, "u2:k", NOW)
+    marking.box.close(BALLOT.id, "close", add_to_now(hours=1))
     opened = marking.box.papers(BALLOT.id).papers
     papers = sorted((paper.choices for paper in opened), key=str)
     assert papers == [{first: Choice.NO, second: Choice.NO}, {first: Choice.NO, second: Choice.YES}]
@@ -275,10 +275,10 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     database.box.open(itself, "open", NOW)
     assert database.records.get_ballot_view(BALLOT.id).ballot == itself
     with pytest.raises(OwnLine):
-        database.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    database.box.cast(BALLOT.id, officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)
+        database.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    database.box.cast(BALLOT.id, build_officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)
     with pytest.raises(PaperIncomplete):
-        database.box.cast(BALLOT.id, officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
+        database.box.cast(BALLOT.id, build_officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
 
 
 def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
@@ -287,7 +287,7 @@ def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
     for _ in range(2):  # the same again changes nothing
         box.change_roll(late, "k", NOW)
     assert [one.id for one in box.turnout(BALLOT.id).awaited] == [one.id for one in late.roll]
-    box.cast(BALLOT.id, officer("late"), YES, "late:k", NOW)
+    box.cast(BALLOT.id, build_officer("late"), YES, "late:k", NOW)
     with pytest.raises(AlreadyVoted):
         box.change_roll(replace(BALLOT, roll=(first, *others)), "k2", NOW)
     with pytest.raises(ActedOnSince):
@@ -298,4 +298,4 @@ def test_a_box_that_was_opened_by_mistake_takes_no_papers(opened):
     for _ in range(2):
         opened.box.call_off(BALLOT.id, "k", NOW)
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+        opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)

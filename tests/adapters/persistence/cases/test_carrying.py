@@ -13,8 +13,8 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.records.test_honouring import UNIT
-from tests.adapters.persistence.samples import NOW, STANDING, officer, store
-from tests.factories.databases import settle
+from tests.adapters.persistence.samples import NOW, STANDING, build_officer, store
+from tests.factories.databases import set_up_province
 
 TITLE = "grassroots_emulation_fighter"
 NEXT = "so-y-te"
@@ -22,7 +22,7 @@ NEXT = "so-y-te"
 
 @pytest.fixture
 def database(sqlite_database: Database) -> Database:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     return sqlite_database
 
 
@@ -36,7 +36,7 @@ def confirm(database: Database, subject_id: str, unit: str) -> None:
     idea = Initiative("sk-1", "Tra cứu nhanh", "grassroots", NOW.date())
     for number, fact in enumerate((Honour(TITLE, 2021), Honour(TITLE, 2022), idea)):
         key = f"{subject_id}-{number}"
-        database.subject_records.declare(subject_id, key, fact, None, officer(unit), key, NOW)
+        database.subject_records.declare(subject_id, key, fact, None, build_officer(unit), key, NOW)
         database.subject_records.confirm(subject_id, key, STANDING, f"{key}-c", NOW)
 
 
@@ -48,7 +48,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
 
     records = database.subject_records
     with pytest.raises(NotAuthorised):
-        records.carry("thuy", NEXT, officer(NEXT), "k", NOW)
+        records.carry("thuy", NEXT, build_officer(NEXT), "k", NOW)
     with pytest.raises(RecordStays):
         records.carry("thuy", UNIT, STANDING, "k", NOW)
     receipt = records.carry("thuy", NEXT, STANDING, "k", NOW)

@@ -13,7 +13,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, act, done, later
+from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_request, build_act
 
 
 def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
@@ -22,7 +22,7 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
         step,
         reason="Lý do",
         returned_from=NominationStage.IN_APPRAISAL,
-        due_at=later(days=5),
+        due_at=add_to_now(days=5),
         sitting_id="s-1",
         decision_id="d-1",
         decision_number="7/QĐ-UBND",
@@ -46,7 +46,7 @@ def test_a_nomination_delivered_twice_is_recorded_once(database):
 
 def test_a_key_used_for_another_act_is_refused(database):
     case = samples.propose(database)
-    other = act("k1", samples.officer("ban-dan-toc"), reason="Xin rút")
+    other = build_act("k1", samples.build_officer("ban-dan-toc"), reason="Xin rút")
     with pytest.raises(IdempotencyKeyReused):
         samples.move(database, case, NominationAct.WITHDRAW, other)
 
@@ -60,7 +60,7 @@ def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
 
 def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
-    back = nomination.apply_nomination_act(case, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
+    back = nomination.apply_nomination_act(case, NominationAct.RETURN, build_act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
     after = samples.altered(back, dossier=(other_paper,))
     database.cases.record_nomination(after)
@@ -79,7 +79,7 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database):
         minutes=(samples.PAPER,),
         ballot_id="2023.vhxh.b1",
         ballots_held=1,
-        ballot_closes_at=later(days=2),
+        ballot_closes_at=add_to_now(days=2),
         second=samples.second_ballot(),
         meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm",)),
     )
@@ -96,7 +96,7 @@ def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     first = samples.scored(step.state, "u1", "90", "one")
     first = samples.altered(first, slate=both)
     database.cases.record_round(first)
-    again = done(first.state, ExtendScoring(LEADER, later(days=40), "Bầu lại"), "two")
+    again = apply_request(first.state, ExtendScoring(LEADER, add_to_now(days=40), "Bầu lại"), "two")
     again = samples.altered(again, slate=both[1:], tally=None)
     database.cases.record_round(again)
     assert database.records.get_round(step.state.id).slate == both[1:]

@@ -24,7 +24,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, act, done
+from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, apply_request, build_act
 from tests.factories.databases import drop_messages
 
 
@@ -59,7 +59,7 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.cases.record_sitting(step)
-    called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
+    called_off = apply_request(step.state, Cancel(STANDING, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
         database.cases.record_sitting(samples.convened((item,), "s-2"))
@@ -73,7 +73,7 @@ def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(databa
     step = samples.convened((item,))
     database.cases.record_sitting(step)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
-    called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
+    called_off = apply_request(step.state, Cancel(STANDING, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.cases.record_sitting(samples.convened((listed,), "s-2"))
@@ -88,7 +88,7 @@ def test_a_draft_sent_back_frees_its_nominations(database):
     with pytest.raises(NominationNotReady):
         database.cases.record_decision(samples.drafted((item,), "d-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION)
-    returned = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
+    returned = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(returned)
     free = _apply_signal(database, listed, NominationAct.SEND_BACK)
     database.cases.record_decision(samples.drafted((free,), "d-2"))
@@ -97,9 +97,9 @@ def test_a_draft_sent_back_frees_its_nominations(database):
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.convened((item,)))
-    unit, listed = samples.officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
-    gone = samples.move(database, listed, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
-    back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, act("in", unit))
+    unit, listed = samples.build_officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
+    gone = samples.move(database, listed, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
+    back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, build_act("in", unit))
     ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
     database.cases.record_nomination(ready)
     database.cases.record_sitting(samples.convened((ready.state,), "s-2"))
@@ -112,7 +112,7 @@ NO_FAULT = CloseHold(STANDING, "h1", HoldConclusion.NO_FAULT, "Không có vi ph�
 def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
     """The nomination once people have done this to it."""
     for request in requests:
-        step = done(case, request, f"{case.revision + 1}")
+        step = apply_request(case, request, f"{case.revision + 1}")
         database.cases.record_nomination(step)
         case = step.state
     return case
@@ -140,7 +140,7 @@ def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(da
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.convened((item,)))
     drop_messages(database)
-    unit = samples.officer(item.unit_id)
+    unit = samples.build_officer(item.unit_id)
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
     ready = _after(database, item, *again)
     database.cases.record_sitting(samples.convened((ready,), "s-2"))
@@ -152,7 +152,7 @@ def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(data
     database.cases.record_sitting(samples.convened((item,)))
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
-    undo = done(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
+    undo = apply_request(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
     with pytest.raises(StaleRevision):
         database.cases.record_nomination(undo)
     drop_messages(database)

@@ -26,7 +26,7 @@ from suyton.domain.record.record import Discipline, FactKind
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, done
+from tests.adapters.persistence.samples import NOW, apply_request
 from tests.support.people import person
 
 CLERK = person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
@@ -37,7 +37,7 @@ NAME = "Hoàng Thị Xuyến"
 def test_a_dossier_whose_time_is_over_is_destroyed(database):
     first = samples.at_stage(NominationStage.REFUSED)
     database.cases.record_nomination(first)
-    destroying = done(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
+    destroying = apply_request(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
     receipt = database.cases.record_nomination(destroying)
     assert database.cases.record_nomination(destroying) == receipt
     earlier, act = database.records.list_chain_entries(first.state.chain)
@@ -48,26 +48,28 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database):
     assert (left.summary, left.dossier, left.stage) == ("", (), NominationStage.REFUSED)
     assert list(database.records.find_broken_audit_links()) == []
     with pytest.raises(DossierDestroyed):
-        done(left, Complain(samples.officer("ban-dan-toc"), "Chưa đúng"), "complain")
+        apply_request(left, Complain(samples.build_officer("ban-dan-toc"), "Chưa đúng"), "complain")
 
 
 def test_it_is_retained_while_the_rules_or_somebody_needs_it():
     case = samples.at_stage(NominationStage.AWARDED).state
     with pytest.raises(KeptForGood):
-        done(case, DestroyDossier(CLERK, WHY), "k")
+        apply_request(case, DestroyDossier(CLERK, WHY), "k")
     with pytest.raises(StillKept):
-        done(case, DestroyDossier(CLERK, WHY, NOW.date()), "k")
+        apply_request(case, DestroyDossier(CLERK, WHY, NOW.date()), "k")
     later = (NOW + timedelta(days=30)).date()
-    retained = done(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
+    retained = apply_request(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
     with pytest.raises(StillKept):
-        done(retained, DestroyDossier(CLERK, WHY, date.min), "k")
+        apply_request(retained, DestroyDossier(CLERK, WHY, date.min), "k")
 
 
 def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
     case = replace(samples.at_stage(NominationStage.AWARDED).state, decision_id="qd")
-    contested = done(case, Complain(samples.officer(case.unit_id), "Sai họ tên"), "complain").state
+    contested = apply_request(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
     chair = person("chu-tich", (Role.CHAIRMAN, case.province_id))
-    upheld, dismissed = (done(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False))
+    upheld, dismissed = (
+        apply_request(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False)
+    )
     for unsettled in (contested, upheld):
         with pytest.raises(ComplaintUnsettled):
             DestroyDossier(CLERK, WHY).check_before_accepting(unsettled, NOW)
@@ -97,7 +99,7 @@ def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
 def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     """A vote would leave a record, which belongs to the dossiers of everyone it names."""
     repository, records = sqlite_database.cases, sqlite_database.subject_records
-    officer, paper = samples.officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
+    officer, paper = samples.build_officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
     sqlite_database.handed_in.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
@@ -108,7 +110,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     proof = replace(paper, sha256="ef" * 32)
     records.declare(case.subject_id, "f1", measure, proof, officer, "declare", NOW)
     assert len({table for table, _ in named(sqlite_database)}) > 3
-    repository.record_nomination(done(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    repository.record_nomination(apply_request(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
     assert named(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
     assert list(sqlite_database.records.find_broken_audit_links()) == []
@@ -120,7 +122,7 @@ def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
 
 
 def destroy(database, case):
-    database.cases.record_nomination(done(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    database.cases.record_nomination(apply_request(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
 
 
 def add_fact(database, subject_id, kind, standing, year=2020, source=""):

@@ -3,15 +3,15 @@
 from dataclasses import replace
 
 from tests.adapters.persistence.cases.test_score_storage import self_scored, with_table
-from tests.adapters.persistence.samples import NOW, PAPER, later, proposed
+from tests.adapters.persistence.samples import NOW, PAPER, add_to_now, proposed
 from tests.factories.sheets import PROOF
 
 
 def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
     handed_in = database.handed_in
     handed_in.record_upload(PAPER, "so-y-te", "Tờ trình.pdf", NOW)
-    handed_in.record_upload(PAPER, "so-y-te", "bản khác.pdf", later(hours=1))
-    handed_in.record_upload(PAPER, "ban-dan-toc", "Của tôi.pdf", later(hours=2))
+    handed_in.record_upload(PAPER, "so-y-te", "bản khác.pdf", add_to_now(hours=1))
+    handed_in.record_upload(PAPER, "ban-dan-toc", "Của tôi.pdf", add_to_now(hours=2))
     assert handed_in.was_uploaded_by(PAPER.sha256, "so-y-te")
     assert not handed_in.was_uploaded_by(PAPER.sha256, "chu-tich")
     assert not handed_in.was_uploaded_by("0" * 64, "so-y-te")
@@ -23,7 +23,11 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
     for file in (PAPER, other):
         handed_in.record_upload(file, "so-y-te", "Tờ trình.pdf", NOW)
     assert handed_in.count_unused_bytes("so-y-te", NOW) == PAPER.size + 5
-    assert handed_in.count_unused_bytes("so-y-te", later(hours=1)) == handed_in.count_unused_bytes("chu-tich", NOW) == 0
+    assert (
+        handed_in.count_unused_bytes("so-y-te", add_to_now(hours=1))
+        == handed_in.count_unused_bytes("chu-tich", NOW)
+        == 0
+    )
     database.cases.record_nomination(proposed())
     assert handed_in.count_unused_bytes("so-y-te", NOW) == 5
 

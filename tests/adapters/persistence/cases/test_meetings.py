@@ -23,7 +23,16 @@ from suyton.domain.sitting.state import Aside, DifferingOpinion, Guest, ItemVote
 from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Seat
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LONG_AGO, NOW, SIGNER, STANDING, done, later
+from tests.adapters.persistence.samples import (
+    ASSIGNMENT,
+    CHAIRMAN,
+    LONG_AGO,
+    NOW,
+    SIGNER,
+    STANDING,
+    add_to_now,
+    apply_request,
+)
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 
@@ -36,14 +45,14 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     step = samples.convened(items)
     first = database.cases.record_sitting(step)
     assert database.cases.record_sitting(step) == first
-    moved = done(step.state, Postpone(STANDING, later(days=9), "Bão"), "move")
-    opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, later(hours=1), "Đồng ý")
+    moved = apply_request(step.state, Postpone(STANDING, add_to_now(days=9), "Bão"), "move")
+    opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, add_to_now(hours=1), "Đồng ý")
     full = samples.altered(
         moved,
         present=("uv-3", "uv-0"),
         opinions=(opinion,),
         ballot_id="s-1.b1",
-        closes_at=later(days=4),
+        closes_at=add_to_now(days=4),
         tally=samples.tally("s-1.b1"),
         minutes=(samples.PAPER,),
         second=samples.second_ballot(),
@@ -86,7 +95,7 @@ def test_a_decision_is_stored_with_its_recipients(database):
     assert database.cases.record_decision(step) == recorded
     assert recorded.decision == step.state
     assert database.records.get_decision("d-1") == step.state
-    back = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
+    back = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(back)
     assert database.records.get_decision("d-1") == back.state
 
@@ -119,7 +128,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 
     def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
         signed = database.cases.record_decision(_signing(database, place)).decision
-        step = done(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
+        step = apply_request(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
         return database.cases.record_decision(step).decision
 
     first = give(1, 2051, 340)
@@ -147,7 +156,7 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     def put_right(number: int) -> Step[Decision]:
         case = database.records.get_decision(first.id)
         renumber = Renumber(samples.CLERK, number, "Gõ nhầm")
-        return samples.done(case, renumber, f"{case.id}:renumber:{number}", NOW)
+        return samples.apply_request(case, renumber, f"{case.id}:renumber:{number}", NOW)
 
     assert record(put_right(3100)).decision.number == "3100/QĐ-UBND"
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
@@ -167,7 +176,7 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
     signed = database.cases.record_decision(_signing(database, 1, NOW)).decision
     with pytest.raises(NumberMissing):
         database.cases.record_decision(samples.numbered(signed))
-    typed = samples.done(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
+    typed = samples.apply_request(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
     assert database.cases.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
 
@@ -186,7 +195,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
 def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _signing(database, 1)
-    database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, later(hours=-1), "Đi học"))
+    database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, add_to_now(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.cases.record_decision(step)
     assert database.records.get_decision("d-1").stage is DecisionStage.IN_SIGNING
@@ -203,7 +212,7 @@ def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
 
 
 def test_the_live_assignment_of_a_signer_is_found(database):
-    ended = replace(ASSIGNMENT, id="a0", valid_to=later(days=-1))
+    ended = replace(ASSIGNMENT, id="a0", valid_to=add_to_now(days=-1))
     database.accounts.record_signing_assignment(ended, CHAIRMAN, "one", LONG_AGO)
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) is None
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "two", LONG_AGO)

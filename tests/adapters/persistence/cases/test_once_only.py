@@ -8,12 +8,12 @@ from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.samples import store
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 
 
 @pytest.mark.parametrize(("earlier", "later"), [("a", "b"), ("b", "a")])
 def test_a_case_on_a_linked_record_is_seen_and_a_namesakes_is_not(sqlite_database, earlier, later):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     person = {"subject_kind": SubjectKind.INDIVIDUAL, "subject_name": "Lê Thị Hạnh", "is_once_only": True}
     stage = NominationStage.IN_APPRAISAL
     case, _ = [store(sqlite_database, stage, id=f"n-{one}", subject_id=one, **person) for one in "ab"]

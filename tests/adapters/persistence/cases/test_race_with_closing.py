@@ -18,7 +18,7 @@ from suyton.domain.errors import AlreadyVoted, BallotClosed
 from suyton.domain.rules.terms import Ratio
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import NOW, officer
+from tests.adapters.persistence.samples import NOW, build_officer
 
 # Without a quorum rule, so that the box is opened however early the closing comes.
 RULE = AwardBallotRule(samples.FLAG, replace(samples.RULE, quorum=Ratio(0, 1)))
@@ -46,7 +46,7 @@ class Race:
 
     def send(self, database: Database, sent: Sent) -> None:
         try:
-            receipt = database.box.cast(BALLOT.id, officer(sent.voter_id), sent.choices, sent.key, NOW)
+            receipt = database.box.cast(BALLOT.id, build_officer(sent.voter_id), sent.choices, sent.key, NOW)
         except (AlreadyVoted, BallotClosed) as refusal:
             self.refused[sent].append(refusal)
         else:

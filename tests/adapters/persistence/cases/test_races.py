@@ -13,7 +13,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, act, officer
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, build_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 BALLOT = samples.unit_ballot(voters=30)
@@ -30,7 +30,7 @@ def test_of_two_writers_at_one_revision_one_wins(database):
 
 def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
-    acts = (act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
+    acts = (build_act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
     returns = [nomination.apply_nomination_act(case, NominationAct.RETURN, one) for one in acts]
     done, errors = race([partial(database.cases.record_nomination, one) for one in returns])
     assert len(done) == 1
@@ -43,7 +43,7 @@ def test_two_services_on_one_database_write_in_turn(database, database_url):
     with Database.connect(database_url) as other:
         services = (database, other)
         casts = [
-            partial(services[place % 2].box.cast, BALLOT.id, officer(voter.id), YES, voter.id, NOW)
+            partial(services[place % 2].box.cast, BALLOT.id, build_officer(voter.id), YES, voter.id, NOW)
             for place, voter in enumerate(BALLOT.roll)
         ]
         done, errors = race(casts)
@@ -62,7 +62,7 @@ def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
 
 def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
     database.box.open(BALLOT, "open", NOW)
-    casts = [partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
+    casts = [partial(database.box.cast, BALLOT.id, build_officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
     done, errors = race(casts)
     assert len(done) == 1
     assert {type(error) for error in errors} == {AlreadyVoted}
@@ -73,7 +73,7 @@ def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
 
 def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
     database.box.open(BALLOT, "open", NOW)
-    cast = partial(database.box.cast, BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+    cast = partial(database.box.cast, BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     done, errors = race([cast] * 20)
     assert errors == []
     assert len(set(done)) == 1
@@ -83,7 +83,10 @@ def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
 def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
     database.box.open(BALLOT, "open", NOW)
     _, errors = race(
-        [partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW) for voter in BALLOT.roll]
+        [
+            partial(database.box.cast, BALLOT.id, build_officer(voter.id), YES, f"{voter.id}:k", NOW)
+            for voter in BALLOT.roll
+        ]
     )
     assert errors == []
     turnouts = [update.turnout.cast for update in database.outbox.list_pending_updates(100)]

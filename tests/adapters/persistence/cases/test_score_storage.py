@@ -13,8 +13,8 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import FinalSheet, ScoreTable
 from suyton.domain.round.sheets import AdoptSheets, ScoredStep, SubmitSelfSheet
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, done
-from tests.domain.cases import rulebook
+from tests.adapters.persistence.samples import LEADER, NOW, apply_request
+from tests.domain.cases import build_rulebook
 from tests.factories.sheets import TABLE, lines, own
 from tests.support.acting import act_of, adopting
 from tests.support.people import person
@@ -23,7 +23,7 @@ OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
 
 
 def adopted(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
-    step = done(before, adopting(LEADER, table, "Sửa"), key)
+    step = apply_request(before, adopting(LEADER, table, "Sửa"), key)
     database.cases.record_round(step)
     return step.state
 
@@ -37,7 +37,7 @@ def with_table(database: Database) -> BlocRound:
 def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
     """The unit fills its sheet as the one at this place does."""
     sheet = SubmitSelfSheet(OFFICER, "u0", 1, lines(own(place)))
-    return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), rulebook())
+    return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), build_rulebook())
 
 
 def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
@@ -80,7 +80,7 @@ def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
     step = self_scored(round_)
     database.cases.record_round(step, step.sheets)
     final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
-    step = final.validate_and_apply(step.state, act_of(final, samples.later(days=11), "adopt"), rulebook())
+    step = final.validate_and_apply(step.state, act_of(final, samples.add_to_now(days=11), "adopt"), build_rulebook())
     database.cases.record_round(step, step.sheets)
     stored = database.records.get_round(round_.id)
     assert stored == step.state

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Voter
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import read_column
-from tests.adapters.persistence.samples import NOW, officer
+from tests.adapters.persistence.samples import NOW, build_officer
 
 VOTERS = 40
 BALLOT = samples.unit_ballot(voters=VOTERS)
@@ -32,7 +32,7 @@ def _paper(index: int) -> Choices:
 def _cast_all(database: Database, ballot: Ballot = BALLOT) -> list[BallotReceipt]:
     database.box.open(ballot, "open", NOW)
     return [
-        database.box.cast(ballot.id, officer(voter.id), _paper(place), f"{voter.id}:k", NOW)
+        database.box.cast(ballot.id, build_officer(voter.id), _paper(place), f"{voter.id}:k", NOW)
         for place, voter in enumerate(ballot.roll)
     ]
 
@@ -88,7 +88,7 @@ def test_every_encrypted_paper_is_as_long_as_the_next(database):
     choices = [dict.fromkeys((FIRST, SECOND), choice) for choice in Choice]
     database.box.open(BALLOT, "open", NOW)
     for voter, choice in zip(BALLOT.roll, choices, strict=False):
-        database.box.cast(BALLOT.id, officer(voter.id), choice, f"{voter.id}:k", NOW)
+        database.box.cast(BALLOT.id, build_officer(voter.id), choice, f"{voter.id}:k", NOW)
     assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
 
 

@@ -15,11 +15,11 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
-from tests.adapters.persistence.samples import NOW, SIGNER, later, someone
+from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor
 
-ADMINISTRATOR = someone("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
-ELSEWHERE = someone("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
-OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, later(days=900))
+ADMINISTRATOR = build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+ELSEWHERE = build_actor("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
+OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, add_to_now(days=900))
 BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)
 SEAL = BoundCertificate(
     seal_holder_id("bac-kan"), "bac-kan", replace(OWN, fingerprint="b" * 64, subject="CN=UBND"), NOW
@@ -28,7 +28,7 @@ SEAL = BoundCertificate(
 
 def test_binding_twice_binds_once(database):
     first = database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
-    assert database.certificates.bind(BOUND, ADMINISTRATOR, "bind", later(days=1)) == first
+    assert database.certificates.bind(BOUND, ADMINISTRATOR, "bind", add_to_now(days=1)) == first
     assert database.certificates.bound_to(SIGNER.account_id, NOW) == (BOUND,)
     (entry,) = database.records.list_chain_entries(f"certificate:{OWN.fingerprint}")
     assert entry.entry.facts["holder"] == SIGNER.account_id
@@ -46,12 +46,14 @@ def test_each_holder_has_their_own(database):
 def test_it_signs_from_when_it_is_bound_until_it_is_ended(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     end = partial(database.certificates.unbind, OWN.fingerprint, ADMINISTRATOR)
-    ended = end("end", later(hours=2), "lost token")
-    assert end("end", later(hours=3), "lost token") == ended
-    signs = [bool(database.certificates.bound_to(SIGNER.account_id, later(hours=hours))) for hours in (-1, 0, 1, 2)]
+    ended = end("end", add_to_now(hours=2), "lost token")
+    assert end("end", add_to_now(hours=3), "lost token") == ended
+    signs = [
+        bool(database.certificates.bound_to(SIGNER.account_id, add_to_now(hours=hours))) for hours in (-1, 0, 1, 2)
+    ]
     assert signs == [False, True, True, False]
     with pytest.raises(WrongStage):
-        end("end again", later(hours=3), "x")
+        end("end again", add_to_now(hours=3), "x")
 
 
 def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database):
@@ -61,17 +63,17 @@ def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database)
         database.certificates.bind(other, ADMINISTRATOR, "other", NOW)
     database.certificates.unbind(OWN.fingerprint, ADMINISTRATOR, "end", NOW, "lost token")
     with pytest.raises(CertificateTaken):
-        database.certificates.bind(BOUND, ADMINISTRATOR, "anew", later(days=1))
+        database.certificates.bind(BOUND, ADMINISTRATOR, "anew", add_to_now(days=1))
 
 
 def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database):
-    for actor in (SIGNER, ELSEWHERE, someone("quan-tri")):
+    for actor in (SIGNER, ELSEWHERE, build_actor("quan-tri")):
         with pytest.raises(NotAuthorised):
             database.certificates.bind(BOUND, actor, "bind", NOW)
     assert database.certificates.all_bound("bac-kan") == ()
     assert database.records.list_chain_entries(f"certificate:{OWN.fingerprint}") == ()
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
-    for actor in (SIGNER, ELSEWHERE, someone("quan-tri")):
+    for actor in (SIGNER, ELSEWHERE, build_actor("quan-tri")):
         with pytest.raises(NotAuthorised):
             database.certificates.unbind(OWN.fingerprint, actor, "end", NOW, "x")
 

@@ -15,7 +15,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING, done
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING, apply_request
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 
@@ -24,7 +24,7 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
     item = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
     draft = replace(samples.new_decision((item,), name), kind=kind)
-    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
+    return to_be_numbered(database, apply_request(draft, Draft(STANDING), f"{name}:draft"))
 
 
 def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
@@ -53,7 +53,7 @@ def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str
         explanation="Kết luận",
         ground=CancellationGround.FORGED_EVIDENCE,
     )
-    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
+    return to_be_numbered(database, apply_request(draft, Draft(STANDING), f"{name}:draft"))
 
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
@@ -80,7 +80,7 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL)
     state = database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
-    for step in (samples.filled, samples.issued):
+    for step in (samples.record_numbered_paper, samples.issued):
         state = database.cases.record_decision(step(state)).decision
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
     with pytest.raises(AlreadyCancelled):
@@ -105,7 +105,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     record = database.cases.record_decision
     numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
     blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
-    late = record(done(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
+    late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
 
     def awaited():
         return {task.act for task in database.records.list_case_tasks(late.chain)}
@@ -114,7 +114,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     numbered = record(numbering).decision
     database.laid_drafts.refresh_draft_tasks(samples.NOW)
     assert awaited() == {"send_back"}
-    record(done(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
+    record(apply_request(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
     assert "sign" in awaited()
 
 

@@ -9,7 +9,7 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, later
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, add_to_now
 from tests.support.papers.plain_papers import bind_plain, bound_to
 from tests.support.people import ADMINISTRATOR
 
@@ -34,22 +34,22 @@ def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     database.laid_drafts.refresh_draft_tasks(NOW)
     assert waits_for(database) == [sign]
 
-    ended = Act("end", CHAIRMAN, later(hours=1), "Đi học dài hạn")
+    ended = Act("end", CHAIRMAN, add_to_now(hours=1), "Đi học dài hạn")
     database.accounts.revoke_assignment(ASSIGNMENT.id, ended)
     for _ in range(2):
-        database.laid_drafts.refresh_draft_tasks(later(hours=2))
+        database.laid_drafts.refresh_draft_tasks(add_to_now(hours=2))
     assert sorted(waits_for(database)) == [reassign, sign]
-    (notice,) = database.records.list_notices(STANDING, later(hours=3)).items
+    (notice,) = database.records.list_notices(STANDING, add_to_now(hours=3)).items
     assert (notice.code, notice.subject) == ("signer_unable", "decision:d-1")
 
-    again = replace(ASSIGNMENT, id="a2", valid_from=later(hours=3))
-    database.accounts.record_signing_assignment(again, CHAIRMAN, "again", later(hours=3))
-    database.laid_drafts.refresh_draft_tasks(later(hours=4))
+    again = replace(ASSIGNMENT, id="a2", valid_from=add_to_now(hours=3))
+    database.accounts.record_signing_assignment(again, CHAIRMAN, "again", add_to_now(hours=3))
+    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=4))
     assert waits_for(database) == [sign]
 
     (office,) = SIGNER.appointments
-    database.accounts.add_appointment(SIGNER.account_id, replace(office, valid_to=later(hours=5)))
-    database.laid_drafts.refresh_draft_tasks(later(hours=6))
+    database.accounts.add_appointment(SIGNER.account_id, replace(office, valid_to=add_to_now(hours=5)))
+    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=6))
     assert waits_for(database) == [reassign]
 
 
@@ -60,9 +60,9 @@ def test_the_clerk_prints_a_draft_while_its_signer_or_the_seal_has_no_certificat
         database.laid_drafts.refresh_draft_tasks(NOW)
         assert sorted(waits_for(database)) == [enter, sign]
         bound = bound_to(holder)
-        expiring = replace(bound, certificate=replace(bound.certificate, valid_to=later(hours=1)))
+        expiring = replace(bound, certificate=replace(bound.certificate, valid_to=add_to_now(hours=1)))
         database.certificates.bind(expiring, ADMINISTRATOR, holder, NOW)
     database.laid_drafts.refresh_draft_tasks(NOW)
     assert waits_for(database) == [sign]
-    database.laid_drafts.refresh_draft_tasks(later(hours=2))
+    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=2))
     assert sorted(waits_for(database)) == [enter, sign]

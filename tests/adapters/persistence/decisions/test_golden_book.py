@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, done
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, apply_request
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 TODAY = NOW.astimezone(HANOI).date()
@@ -38,7 +38,7 @@ def draft(database, name, names):
 
 def numbering(database, name, names, typed=None):
     signed = record(database, to_be_signed(database, draft(database, name, names)))
-    return done(signed, Number(CLERK, golden_number=typed), f"{name}:number")
+    return apply_request(signed, Number(CLERK, golden_number=typed), f"{name}:number")
 
 
 def record(database, step):

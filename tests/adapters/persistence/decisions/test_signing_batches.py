@@ -8,12 +8,12 @@ from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding, SigningBatch
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import NOW, later
+from tests.adapters.persistence.samples import NOW, add_to_now
 
 
 def make_batch(sending: str = "chu-tich:k", *ids: str, hours: float = 0) -> SigningBatch:
     return signing_batch.create_signing_batch(
-        sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), later(hours=hours)
+        sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), add_to_now(hours=hours)
     )
 
 
@@ -44,10 +44,10 @@ def test_of_many_who_begin_the_same_batch_at_once_one_runs_it(database):
 def test_the_outcome_of_each_decision_is_stored(database):
     batch = make_batch()
     database.signing_batches.begin_batch(batch)
-    database.signing_batches.record_item_result(batch.id, REFUSED, later(seconds=5))
+    database.signing_batches.record_item_result(batch.id, REFUSED, add_to_now(seconds=5))
     stored = database.signing_batches.get_batch(batch.id)
     assert stored.items == (REFUSED, BatchItem("d-1"))
-    assert stored.beat_at == later(seconds=5)
+    assert stored.beat_at == add_to_now(seconds=5)
 
 
 def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
@@ -56,16 +56,16 @@ def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
     assert database.signing_batches.record_heartbeat(batch.id, NOW) is False
     database.signing_batches.request_stop(batch.id)
     database.signing_batches.record_item_result(batch.id, REFUSED, NOW)
-    assert database.signing_batches.record_heartbeat(batch.id, later(seconds=9)) is True
-    assert database.signing_batches.get_batch(batch.id).beat_at == later(seconds=9)
+    assert database.signing_batches.record_heartbeat(batch.id, add_to_now(seconds=9)) is True
+    assert database.signing_batches.get_batch(batch.id).beat_at == add_to_now(seconds=9)
 
 
 def test_the_first_end_stays(database):
     batch = make_batch()
     database.signing_batches.begin_batch(batch)
-    database.signing_batches.record_batch_ended(batch.id, later(seconds=7))
-    database.signing_batches.record_batch_ended(batch.id, later(hours=7))
-    assert database.signing_batches.get_batch(batch.id).ended_at == later(seconds=7)
+    database.signing_batches.record_batch_ended(batch.id, add_to_now(seconds=7))
+    database.signing_batches.record_batch_ended(batch.id, add_to_now(hours=7))
+    assert database.signing_batches.get_batch(batch.id).ended_at == add_to_now(seconds=7)
 
 
 def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database):
@@ -73,7 +73,7 @@ def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database):
         database.signing_batches.begin_batch(make_batch(sending, hours=hours))
     database.signing_batches.begin_batch(replace(make_batch("d", hours=9), account_id="pho-chu-tich"))
     found = database.signing_batches.list_latest_batches("chu-tich", 2)
-    assert [one.begun_at for one in found] == [later(hours=2), later(hours=1)]
+    assert [one.begun_at for one in found] == [add_to_now(hours=2), add_to_now(hours=1)]
     assert found[0].items == make_batch("c").items
 
 

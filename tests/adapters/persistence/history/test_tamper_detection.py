@@ -20,8 +20,8 @@ from tests.adapters.persistence.decisions.test_certificates import ADMINISTRATOR
 from tests.adapters.persistence.organisation.test_own_rules import QUORUM, set_by
 from tests.adapters.persistence.plain_sql import read_column
 from tests.adapters.persistence.records.test_subject_records import EXCELLENT
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING, officer
-from tests.fixtures.province import rule_packs
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING, build_officer
+from tests.fixtures.province import load_rule_packs
 from tests.support.tampering import copy_of, put_back, tamper
 
 UNIT = "ban-dan-toc"
@@ -31,7 +31,7 @@ BALLOT = samples.unit_ballot()
 
 def fill(database: Database) -> None:
     """Fill the database with something of each kind that the audit log covers."""
-    bodies, unit = database.organisation, officer(UNIT)
+    bodies, unit = database.organisation, build_officer(UNIT)
     bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING.account_id, "Sở Nội vụ", ""))
     for unit_id in (UNIT, "so-y-te", "x"):
         bodies.save_unit(Unit(unit_id, unit_id))
@@ -49,7 +49,7 @@ def fill(database: Database) -> None:
     database.cases.record_decision(samples.drafted((reviewed,)))
     database.box.open(BALLOT, "open", NOW)
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
-    database.box.cast(BALLOT.id, officer("u1"), yes, "cast", NOW)
+    database.box.cast(BALLOT.id, build_officer("u1"), yes, "cast", NOW)
     database.subject_records.declare(UNIT, "f1", EXCELLENT, None, unit, "fact", NOW)
     database.subject_records.confirm(UNIT, "f1", STANDING, "confirm", NOW)
     database.subject_records.close_year(UNIT, 2022, STANDING, "year", NOW)
@@ -62,7 +62,7 @@ def fill(database: Database) -> None:
 
 def fill_accounts(database: Database) -> None:
     """Hoa is of the standing body, and Lan, a clerk, stands in for her."""
-    day, rules = date(2023, 11, 3), rule_packs().packs()[-1]
+    day, rules = date(2023, 11, 3), load_rule_packs().packs()[-1]
     posts = {"hoa": f"standing_officer/{STANDING.account_id}", "lan": "records_clerk/bac-kan"}
     for name, office in posts.items():
         admit = AdmitPerson(ADMINISTRATOR, name, name.title(), office, day)
@@ -189,7 +189,7 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
     store = FolderStore(tmp_path, limit_mb=1)
     paper = store.put(BytesIO(b"%PDF"), "application/pdf", "to-trinh.pdf", "submission_letter")
     other = store.put(BytesIO(b"%PDF-2"), "application/pdf", "bao-cao.pdf", "achievement_report")
-    proposing = Act("k1", officer(UNIT), NOW, attachments=(paper, other))
+    proposing = Act("k1", build_officer(UNIT), NOW, attachments=(paper, other))
     new = samples.new_nomination()
     database.cases.record_nomination(nomination.apply_nomination_act(new, NominationAct.PROPOSE, proposing))
     file = tmp_path / paper.sha256[:2] / paper.sha256

@@ -8,7 +8,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, officer
+from tests.adapters.persistence.samples import NOW, build_officer
 
 BALLOT = samples.unit_ballot()
 YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
@@ -18,7 +18,7 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 def voted(database: Database) -> Database:
     database.box.open(BALLOT, "open", NOW)
     for voter in ("u0", "u1"):
-        database.box.cast(BALLOT.id, officer(voter), YES, f"{voter}:k", NOW)
+        database.box.cast(BALLOT.id, build_officer(voter), YES, f"{voter}:k", NOW)
     return database
 
 

@@ -215,7 +215,7 @@ def test_a_decision_dated_before_its_draft_or_after_its_entry_is_listed(awards, 
 def test_a_correction_dated_before_its_grant_is_listed(awards):
     grant = awards.grant()
     correction = awards.correct(grant, NAME)
-    awards.rewrite(grant.chain, {"at": samples.later(days=1)}, dated_on=TODAY + timedelta(1))
+    awards.rewrite(grant.chain, {"at": samples.add_to_now(days=1)}, dated_on=TODAY + timedelta(1))
     assert (Invariant.DATES_IN_ORDER, correction.chain, remedies.CORRECT_ENTRY) in found(awards)
 
 
@@ -253,7 +253,7 @@ def test_a_wage_entered_after_the_signature_changes_nothing(awards):
     wages = awards.rulebook.base_wages
     raised = replace(wages[0], valid_from=date(2023, 10, 1), vnd=2_000_000)
     later = replace(awards.rulebook, pack_id="later", base_wages=(*wages, raised))
-    awards.database.rulebooks.save_rulebooks([later], samples.later(days=9))
+    awards.database.rulebooks.save_rulebooks([later], samples.add_to_now(days=9))
     assert found(awards) == []
     pay_old_wage(awards, grant)
     repair(awards)
@@ -290,7 +290,7 @@ def test_a_paper_entry_that_differs_from_its_print_is_listed(awards):
 
 def test_a_draft_that_changed_after_the_day_of_its_signature_is_listed(awards):
     grant = awards.grant()
-    worded = {"tag": "standing:merit:worded", "at": samples.later(days=1)}
+    worded = {"tag": "standing:merit:worded", "at": samples.add_to_now(days=1)}
     awards.rewrite(grant.chain, worded, print_version=0)
     assert found(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
 
@@ -305,7 +305,7 @@ def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards)
 
 
 def test_a_role_given_to_oneself_is_listed(awards):
-    admin = samples.someone("quan-tri")
+    admin = samples.build_actor("quan-tri")
     awards.write("account:so-noi-vu", tag=ABSENCE_TAG, by=admin, substitute="van-thu")
     awards.write("account:van-thu", tag=APPOINTED_TAG, by=admin)
     awards.database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "given", NOW)

@@ -157,11 +157,11 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
         run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
         MessageRow.__table__.create(old.engine)  # and this
         old.cases.record_round(opened)
-        old.cases.record_round(samples.dated(scored, samples.later(days=1)))
+        old.cases.record_round(samples.dated(scored, samples.add_to_now(days=1)))
         run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
         MessageRow.__table__.drop(old.engine)
         old.migrate()
-        first, last = (samples.later(days=day).date() for day in (0, 1))
+        first, last = (samples.add_to_now(days=day).date() for day in (0, 1))
         assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
         assert old.records.with_past_day(last).count_cases_without_snapshot("round", EVERYTHING) == 0
         assert old.records.with_past_day(first).list_rounds().items == ()

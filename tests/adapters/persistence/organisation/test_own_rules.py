@@ -22,7 +22,7 @@ from suyton.domain.units.province_settings import Centre
 from tests.adapters.persistence.decisions.test_certificates import ADMINISTRATOR
 from tests.adapters.persistence.samples import NOW, store
 from tests.factories.blanks import MERIT, pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
 QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
@@ -36,7 +36,7 @@ def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules |
     own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
     council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
     centre = Centre(PROVINCE, council, CentreStage.STANDING, NOW, rules=own)
-    database.centres.apply_request(centre, request, key, NOW, rule_packs().packs()[-1])
+    database.centres.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])
 
 
 def quorum(rulebook: Rulebook) -> Ratio:
@@ -51,15 +51,15 @@ def opened(database: Database, rulebooks: ArchivedRulebooks, unit: str) -> Nomin
 
 @pytest.fixture
 def rulebooks(database: Database) -> ArchivedRulebooks:
-    return archive_rulebooks(rule_packs(), database.rulebooks)
+    return archive_rulebooks(load_rule_packs(), database.rulebooks)
 
 
 def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(database, rulebooks):
-    elsewhere = archive_rulebooks(rule_packs(), database.rulebooks)
+    elsewhere = archive_rulebooks(load_rule_packs(), database.rulebooks)
     older = opened(database, elsewhere, "so-y-te")
     set_by(database, QUORUM, "k1")
     newer = opened(database, elsewhere, "so-tu-phap")
-    for process in (rulebooks, elsewhere, archive_rulebooks(rule_packs(), database.rulebooks)):
+    for process in (rulebooks, elsewhere, archive_rulebooks(load_rule_packs(), database.rulebooks)):
         assert [quorum(process.of(case)) for case in (older, newer)] == [Ratio(4, 5), Ratio(3, 4)]
     assert quorum(rulebooks.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
 
@@ -70,7 +70,7 @@ def test_every_edition_can_be_read_when_others_have_followed(database, rulebooks
     set_by(database, TakeBackRule(ADMINISTRATOR, QUORUM.rule), "k2")
     edition, rulebook = rulebooks.read(PROVINCE.id, first.pack_id)
     assert (edition.id, edition.sha256, quorum(rulebook)) == (first.pack_id, first.pack_sha256, Ratio(3, 4))
-    assert rulebooks.in_force(PROVINCE.id).list_editions() == rule_packs().list_editions()
+    assert rulebooks.in_force(PROVINCE.id).list_editions() == load_rule_packs().list_editions()
     with pytest.raises(RulesMissing):
         rulebooks.of(replace(first, pack_sha256="00" * 32))
 

@@ -22,7 +22,7 @@ from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.process import CannotStart
 from tests.adapters.persistence.samples import FLAG, NOW, opened_round, store
 from tests.factories.blanks import pack_of
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 HEAD = "packs/2024-01/pack.toml"
 
@@ -58,7 +58,7 @@ def test_a_rulebook_comes_back_as_it_was_stored(database):
 
 
 def test_what_was_stored_first_stays(database):
-    rulebook = rule_packs().packs()[0]
+    rulebook = load_rule_packs().packs()[0]
     database.rulebooks.save_rulebooks([rulebook], NOW)
     database.rulebooks.save_rulebooks([replace(rulebook, fund="another")], NOW)
     assert database.rulebooks.find_rulebook(rulebook.pack_id, rulebook.pack_sha256) == rulebook
@@ -66,7 +66,7 @@ def test_what_was_stored_first_stays(database):
 
 def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
     assert database.rulebooks.list_rulebooks_in_use() == frozenset()
-    rulebook = rule_packs().select_rulebook_for_year(2023)
+    rulebook = load_rule_packs().select_rulebook_for_year(2023)
     _opened_under(database, rulebook)
     assert database.rulebooks.list_rulebooks_in_use() == {(rulebook.pack_id, rulebook.pack_sha256)}
     held = opened_round()
@@ -151,7 +151,7 @@ def _settings(url: str, tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_no_process_starts_on_a_pack_that_changed(database, database_url, tmp_path, capsys, command):
-    rulebook = replace(rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
+    rulebook = replace(load_rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, rulebook)
     assert run([command], _settings(database_url, tmp_path)) == 1
     message = capsys.readouterr().err.splitlines()[-1]  # migrating logs before it
@@ -161,7 +161,7 @@ def test_no_process_starts_on_a_pack_that_changed(database, database_url, tmp_pa
 def test_migrating_needs_the_database_alone_and_stores_the_packs_of_this_version(database, database_url):
     variables = {"SUYTON_DATABASE_URL": database_url, "SUYTON_PROVINCE_OVERLAY": "bac-kan"}
     assert run(["migrate"], variables) == 0
-    for rulebook in rule_packs().packs():
+    for rulebook in load_rule_packs().packs():
         assert database.rulebooks.find_rulebook(rulebook.pack_id, rulebook.pack_sha256) == rulebook
 
 
@@ -181,7 +181,7 @@ def test_an_error_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys,
 
 
 def test_the_embedded_service_also_offers_a_new_folder(sqlite_database, tmp_path):
-    rulebook = replace(rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
+    rulebook = replace(load_rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
     _opened_under(sqlite_database, rulebook)
     with pytest.raises(CannotStart, match="begin a new demonstration: --var"):
         serve.migrate_and_seed_database(sqlite_database, FolderStore(tmp_path, limit_mb=1))

@@ -24,7 +24,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING, later
+from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING, add_to_now
 
 NAME = UnitName("Sở Dân tộc và Tôn giáo", date(2023, 12, 1), "12/NQ-HĐND", "Sở DT&TG")
 NEXT_YEARS_NAME = replace(NAME, valid_from=date(2024, 1, 10))
@@ -52,7 +52,7 @@ def officer_of(database: Database, unit_id: str) -> Actor:
 
 def test_a_name_is_entered_once_however_often_it_is_sent(province):
     first = province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", NOW)
-    assert province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", later(days=3)) == first
+    assert province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", add_to_now(days=3)) == first
     unit = province.records.get_unit_histories().get_history("ban-dan-toc")
     assert unit.names == (NAME,)
     assert unit.name_on(date(2023, 11, 30)) == "Ban Dân tộc"
@@ -67,8 +67,8 @@ def test_setting_the_province_up_again_leaves_later_names_alone(province):
 
 
 def test_only_the_standing_body_of_the_province_enters_changes(province):
-    elsewhere = samples.someone("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
-    for actor in (CHAIRMAN, elsewhere, samples.officer("ban-dan-toc"), samples.LEADER):
+    elsewhere = samples.build_actor("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
+    for actor in (CHAIRMAN, elsewhere, samples.build_officer("ban-dan-toc"), samples.LEADER):
         with pytest.raises(NotAuthorised):
             province.units.rename_unit("ban-dan-toc", NAME, actor, "k1", NOW)
         with pytest.raises(NotAuthorised):
@@ -111,7 +111,7 @@ def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(provinc
     officer = province.accounts.get_actor("so-y-te")
     midnight = datetime(2023, 11, 30, 17, tzinfo=UTC)
     assert officer.holds(Role.UNIT_OFFICER, "ban-dan-toc", midnight)
-    assert not officer.holds(Role.UNIT_OFFICER, "ban-dan-toc", later(days=1))
+    assert not officer.holds(Role.UNIT_OFFICER, "ban-dan-toc", add_to_now(days=1))
 
 
 def test_leaders_follow_the_year_and_need_no_appointment(province):
@@ -159,7 +159,7 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
     province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     next_leader = officer_of(province, "x")
-    after_scoring = samples.later(days=21)
+    after_scoring = samples.add_to_now(days=21)
     for actor, awaited in ((leader, True), (everywhere, True), (next_leader, False)):
         acts = [task.act for task in province.records.list_user_tasks(actor, after_scoring)]
         assert ("adopt_scores" in acts) is awaited, actor.account_id

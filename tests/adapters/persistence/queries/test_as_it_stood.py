@@ -24,8 +24,17 @@ from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LEADER, NOW, PAPER, STANDING, later, officer
-from tests.fixtures.province import rule_packs
+from tests.adapters.persistence.samples import (
+    ASSIGNMENT,
+    CHAIRMAN,
+    LEADER,
+    NOW,
+    PAPER,
+    STANDING,
+    add_to_now,
+    build_officer,
+)
+from tests.fixtures.province import load_rule_packs
 
 ROUND, BALLOT = samples.new_round(), samples.unit_ballot()
 UNITS = [f"u{number}" for number in range(4)]
@@ -46,7 +55,7 @@ FILTERS = (
 
 
 def _day(days: int) -> date:
-    return later(days=days).astimezone(HANOI).date()
+    return add_to_now(days=days).astimezone(HANOI).date()
 
 
 def _acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
@@ -88,9 +97,9 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
         for over in range(today, day):
             snapshots[over] = _read_lists(database, None)
         today = day
-        who = LEADER if what is Do.RETURN else officer(unit)
-        done = Act(f"k{number}", who, later(days=day, minutes=number), "Lý do", (PAPER,))
-        clock = Clock(later(days=chance.randrange(9))) if what is Do.RETURN else Clock()
+        who = LEADER if what is Do.RETURN else build_officer(unit)
+        done = Act(f"k{number}", who, add_to_now(days=day, minutes=number), "Lý do", (PAPER,))
+        clock = Clock(add_to_now(days=chance.randrange(9))) if what is Do.RETURN else Clock()
         cases[unit] = samples.move(database, cases[unit], what, done, clock)
     for over, then in snapshots.items():
         assert _read_lists(database, _day(over)) == then, over
@@ -132,21 +141,21 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     snapshots = [_read_cases(records)]
 
     scored = samples.scored(step.state, "u1", "95.5", "score")
-    repository.record_round(samples.dated(scored, later(days=1)))
+    repository.record_round(samples.dated(scored, add_to_now(days=1)))
     submitted = samples.drafted((case,)).state
     for drafted in (samples.drafted((case,)), samples.prepared(submitted)):
-        submitted = repository.record_decision(samples.dated(drafted, later(days=1))).decision
-    box.open(BALLOT, "open", later(days=1))
+        submitted = repository.record_decision(samples.dated(drafted, add_to_now(days=1))).decision
+    box.open(BALLOT, "open", add_to_now(days=1))
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
-    box.cast(BALLOT.id, officer("u1"), yes, "cast-1", later(days=1))
+    box.cast(BALLOT.id, build_officer("u1"), yes, "cast-1", add_to_now(days=1))
     snapshots.append(_read_cases(records))
 
-    box.extend(BALLOT.id, later(days=9), "longer", later(days=2))
-    box.cast(BALLOT.id, officer("u2"), yes, "cast-2", later(days=2))
+    box.extend(BALLOT.id, add_to_now(days=9), "longer", add_to_now(days=2))
+    box.cast(BALLOT.id, build_officer("u2"), yes, "cast-2", add_to_now(days=2))
     for act in (samples.signed, samples.numbered):
-        submitted = repository.record_decision(act(submitted, later(days=2))).decision
+        submitted = repository.record_decision(act(submitted, add_to_now(days=2))).decision
     cancelling = Cancel(STANDING, "Thiếu hồ sơ")
-    repository.record_sitting(samples.done(called.state, cancelling, "cancel", later(days=2)))
+    repository.record_sitting(samples.apply_request(called.state, cancelling, "cancel", add_to_now(days=2)))
     snapshots.append(_read_cases(records))
 
     for day, then in enumerate(snapshots):
@@ -158,19 +167,19 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
 
 def test_a_movement_is_read_as_of_a_day(database):
     launch = LaunchMovement(STANDING, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
-    rules = rule_packs().packs()[-1]
+    rules = load_rule_packs().packs()[-1]
     begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)
     database.movements.apply_request(begun, launch, "launch", NOW, rules)
     then = database.movements.list_movements()
     review = ReviewMovement(STANDING, "Tốt")
-    database.movements.apply_request(begun, review, "review", later(days=1), rules)
+    database.movements.apply_request(begun, review, "review", add_to_now(days=1), rules)
     assert database.movements.list_movements(_day(0)) == then != database.movements.list_movements()
     assert database.movements.list_movements(_day(-1)) == ()
     assert list(database.records.find_broken_audit_links()) == []
 
 
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
-    samples.send_back(database, samples.propose(database), later(days=-3))
+    samples.send_back(database, samples.propose(database), add_to_now(days=-3))
     (there,) = database.records.list_nomination_rows(NominationFilter(on=_day(0))).items
     assert there.stage is Stage.RETURNED
     assert database.records.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()

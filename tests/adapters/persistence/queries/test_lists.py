@@ -19,31 +19,31 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, STANDING, act, later, officer
+from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_act, build_officer
 
 
 @pytest.fixture
-def filled(database: Database) -> Database:
+def database_with_returns(database: Database) -> Database:
     """Five returned dossiers, due at different times, two without a limit."""
     for number, days in enumerate((3, None, 1, 2, None)):
-        case = samples.store(database, NominationStage.IN_BLOC, f"u{number}", proposed_at=later(minutes=number))
-        due_at = later(days=days) if days is not None else None
-        samples.send_back(database, case, later(hours=10 - number), due_at)
+        case = samples.store(database, NominationStage.IN_BLOC, f"u{number}", proposed_at=add_to_now(minutes=number))
+        due_at = add_to_now(days=days) if days is not None else None
+        samples.send_back(database, case, add_to_now(hours=10 - number), due_at)
     return database
 
 
-def test_a_line_says_of_a_case_what_its_state_says(filled):
-    for line in filled.records.list_nomination_rows(NominationFilter()).items:
-        state = filled.records.get_nomination(line.id)
+def test_a_line_says_of_a_case_what_its_state_says(database_with_returns):
+    for line in database_with_returns.records.list_nomination_rows(NominationFilter()).items:
+        state = database_with_returns.records.get_nomination(line.id)
         for name in vars(line):
             if name != "due_at":
                 assert getattr(line, name) == getattr(state, name), name
         assert line.chain == state.chain
-        limits = [task.until for task in filled.records.list_case_tasks(line.chain)]
+        limits = [task.until for task in database_with_returns.records.list_case_tasks(line.chain)]
         assert [line.due_at] == limits
-    assert filled.records.find_nomination_rows_by_id([], EVERYTHING) == {}
-    some = filled.records.list_nomination_rows(NominationFilter(), limit=2).items
-    assert filled.records.find_nomination_rows_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
+    assert database_with_returns.records.find_nomination_rows_by_id([], EVERYTHING) == {}
+    some = database_with_returns.records.list_nomination_rows(NominationFilter(), limit=2).items
+    assert database_with_returns.records.find_nomination_rows_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
         one.id: one for one in some
     }
 
@@ -54,8 +54,10 @@ def test_a_line_says_of_a_case_what_its_state_says(filled):
 )
 @pytest.mark.parametrize("turned", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
-def test_a_list_is_sorted_and_paged_both_ways(filled, order, units, turned, limit):
-    lines = partial(filled.records.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned)
+def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, units, turned, limit):
+    lines = partial(
+        database_with_returns.records.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned
+    )
     listed = "".join(row.unit_id[1:] for page in iterate_pages(lines) for row in page)
     assert listed == (units[::-1] if turned else units)
 
@@ -67,45 +69,47 @@ def _units(database: Database, filters: NominationFilter) -> str:
 
 def _withdraw(database: Database, unit_id: str) -> None:
     case = database.records.get_nomination(samples.new_nomination(unit_id).id)
-    out = act("out", officer(unit_id), later(hours=20), "Xin rút")
+    out = build_act("out", build_officer(unit_id), add_to_now(hours=20), "Xin rút")
     samples.move(database, case, NominationAct.WITHDRAW, out)
 
 
-def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
-    assert _units(filled, NominationFilter(late=later(days=2, minutes=1))) == "23"
-    assert _units(filled, NominationFilter(unit_ids=("u1", "u4"))) == "14"
-    assert _units(filled, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
-    assert _units(filled, NominationFilter(awaits=(officer("u3"), NOW))) == "3"
-    assert _units(filled, NominationFilter(awaits=(STANDING, NOW))) == ""
-    _withdraw(filled, "u3")
-    assert _units(filled, NominationFilter(is_open=True)) == "0124"
-    assert _units(filled, NominationFilter(late=later(days=9))) == "02"
+def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(database_with_returns):
+    assert _units(database_with_returns, NominationFilter(late=add_to_now(days=2, minutes=1))) == "23"
+    assert _units(database_with_returns, NominationFilter(unit_ids=("u1", "u4"))) == "14"
+    assert _units(database_with_returns, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
+    assert _units(database_with_returns, NominationFilter(awaits=(build_officer("u3"), NOW))) == "3"
+    assert _units(database_with_returns, NominationFilter(awaits=(STANDING, NOW))) == ""
+    _withdraw(database_with_returns, "u3")
+    assert _units(database_with_returns, NominationFilter(is_open=True)) == "0124"
+    assert _units(database_with_returns, NominationFilter(late=add_to_now(days=9))) == "02"
 
 
-def test_stages_and_facets_are_counted(filled):
-    filled.cases.record_nomination(samples.proposed("new", 2024))
-    now = later(days=1, hours=1)
-    assert filled.records.count_cases_by_stage(NominationFilter(), now) == {
+def test_stages_and_facets_are_counted(database_with_returns):
+    database_with_returns.cases.record_nomination(samples.proposed("new", 2024))
+    now = add_to_now(days=1, hours=1)
+    assert database_with_returns.records.count_cases_by_stage(NominationFilter(), now) == {
         NominationStage.RETURNED: StageCount(5, 1),
         NominationStage.IN_BLOC: StageCount(1, 0),
     }
-    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
+    assert database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
     worded = NominationFilter(year=2024, text="đơn vị")
-    assert filled.records.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
+    assert database_with_returns.records.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
     of_2024 = NominationFilter(year=2024, visible_to=EVERYTHING)
-    assert filled.records.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
-    assert filled.records.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
-    assert filled.records.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
+    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
+    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
+    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
 
 
-def test_counts_keep_step_with_whatever_is_written(filled):
-    _withdraw(filled, "u3")
-    by_stage = filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE)
+def test_counts_keep_step_with_whatever_is_written(database_with_returns):
+    _withdraw(database_with_returns, "u3")
+    by_stage = database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.STAGE)
     assert by_stage == {NominationStage.RETURNED: 4, NominationStage.WITHDRAWN: 1}
     still_open = NominationFilter(is_open=True)
-    assert filled.records.count_cases_by_facet(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
-    run_sql(filled, "DELETE FROM nominations WHERE unit_id = 'u3'")
-    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
+    assert database_with_returns.records.count_cases_by_facet(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
+    run_sql(database_with_returns, "DELETE FROM nominations WHERE unit_id = 'u3'")
+    assert database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {
+        NominationStage.RETURNED: 4
+    }
 
 
 def test_names_are_sorted_as_in_a_vietnamese_dictionary():
@@ -119,11 +123,13 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
     assert by_given_name == people
 
 
-def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
-    filled.cases.record_round(samples.opened_round())
-    counts = filled.records.count_tasks_by_case_type(officer("u2"), NOW + timedelta(days=1, hours=1))
+def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
+    database_with_returns.cases.record_round(samples.opened_round())
+    counts = database_with_returns.records.count_tasks_by_case_type(
+        build_officer("u2"), NOW + timedelta(days=1, hours=1)
+    )
     assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
         "nomination": (1, 1),
         "round": (1, 0),
     }
-    assert filled.records.count_tasks_by_case_type(officer("nobody"), NOW) == {}
+    assert database_with_returns.records.count_tasks_by_case_type(build_officer("nobody"), NOW) == {}

@@ -11,7 +11,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote
-from tests.adapters.persistence.samples import NOW, convened, later, opened_round, store, unit_ballot
+from tests.adapters.persistence.samples import NOW, add_to_now, convened, opened_round, store, unit_ballot
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:
@@ -29,7 +29,7 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(d
     voting = on(database, voting)
     database.box.open(ballot, "open", NOW)
     assert not database.progress.is_count_due(voting.chain)
-    database.box.close(ballot.id, "close", later(hours=1))
+    database.box.close(ballot.id, "close", add_to_now(hours=1))
     assert database.progress.is_count_due(voting.chain)
     on(database, replace(voting, stage=RoundStage.COUNTED))
     assert not database.progress.is_count_due(voting.chain)
@@ -41,7 +41,7 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
     database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
     database.box.open(ballot, "open", NOW)
-    database.box.close(ballot.id, "close", later(hours=1))
+    database.box.close(ballot.id, "close", add_to_now(hours=1))
     revisions = count(2)
 
     def is_moving(*votes, absent=0):

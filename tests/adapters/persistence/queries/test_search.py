@@ -17,7 +17,7 @@ from tests.adapters.persistence import samples
 
 
 @pytest.fixture
-def filled(database: Database) -> Database:
+def sample_database(database: Database) -> Database:
     """A unit with two names, a bloc, a person, and one of each kind of case."""
     database.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc", "BDT"))
     database.organisation.save_unit(Unit("so-y-te", "Sở Y tế", "SYT"))
@@ -40,48 +40,48 @@ def found(database: Database, text: str, visibility: Visibility = EVERYTHING) ->
 
 
 @pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
-def test_a_person_is_found_however_the_name_is_typed(filled, typed):
-    assert found(filled, typed) == ["account:hanh"]
+def test_a_person_is_found_however_the_name_is_typed(sample_database, typed):
+    assert found(sample_database, typed) == ["account:hanh"]
 
 
-def test_each_kind_is_found_by_what_people_call_it(filled):
-    assert found(filled, "02/qd") == ["decision:d-1"]
-    assert found(filled, "cờ thi đua") == ["decision:d-1"]
-    assert found(filled, "hội đồng 05/11/2023") == ["sitting:s-1"]
-    assert found(filled, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]
-    assert found(filled, "sở y tế") == ["unit:so-y-te"]
-    assert found(filled, "đơn vị") == [samples.new_nomination("so-y-te").chain]
-    assert found(filled, "sở y tế hạnh") == []
-    assert found(filled, " ") == []
+def test_each_kind_is_found_by_what_people_call_it(sample_database):
+    assert found(sample_database, "02/qd") == ["decision:d-1"]
+    assert found(sample_database, "cờ thi đua") == ["decision:d-1"]
+    assert found(sample_database, "hội đồng 05/11/2023") == ["sitting:s-1"]
+    assert found(sample_database, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]
+    assert found(sample_database, "sở y tế") == ["unit:so-y-te"]
+    assert found(sample_database, "đơn vị") == [samples.new_nomination("so-y-te").chain]
+    assert found(sample_database, "sở y tế hạnh") == []
+    assert found(sample_database, " ") == []
 
 
-def test_a_unit_is_found_by_its_old_name_and_says_so(filled):
-    unit = filled.records.search_everything("ban dân", EVERYTHING)[0]
+def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
+    unit = sample_database.records.search_everything("ban dân", EVERYTHING)[0]
     assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
     assert unit.facts == {"before": "Ban Dân tộc"}
-    assert filled.records.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
+    assert sample_database.records.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
 
 
 @pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])
-def test_a_units_cases_are_found_by_every_name_it_ever_had(filled, typed):
+def test_a_units_cases_are_found_by_every_name_it_ever_had(sample_database, typed):
     """One proposed under the old name by the new one, and the other way round."""
-    assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in found(filled, typed)
+    assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in found(sample_database, typed)
 
 
-def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled):
+def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
     of_health = "nomination:2023.vhxh.so-y-te.provincial_emulation_flag"
-    assert of_health not in found(filled, "dân tộc")
+    assert of_health not in found(sample_database, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
-    filled.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
-    filled.units.merge_or_dissolve("so-y-te", into, samples.STANDING, "k", samples.NOW)
-    assert of_health in found(filled, "tôn giáo")
+    sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
+    sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING, "k", samples.NOW)
+    assert of_health in found(sample_database, "tôn giáo")
 
 
-def test_nobody_finds_what_they_may_not_read(filled):
+def test_nobody_finds_what_they_may_not_read(sample_database):
     of_health = Visibility(False, unit_ids=("so-y-te",))
-    assert found(filled, "hanh", of_health) == []
-    assert found(filled, "02/qd", of_health) == []
-    assert found(filled, "hội đồng", of_health) == []
-    assert found(filled, "2023.vhxh", of_health) == [samples.new_nomination("so-y-te").chain]
-    assert found(filled, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0] == "round:2023.vhxh"
-    assert found(filled, "ban dân tộc", of_health) == ["unit:ban-dan-toc"]
+    assert found(sample_database, "hanh", of_health) == []
+    assert found(sample_database, "02/qd", of_health) == []
+    assert found(sample_database, "hội đồng", of_health) == []
+    assert found(sample_database, "2023.vhxh", of_health) == [samples.new_nomination("so-y-te").chain]
+    assert found(sample_database, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0] == "round:2023.vhxh"
+    assert found(sample_database, "ban dân tộc", of_health) == ["unit:ban-dan-toc"]

@@ -11,22 +11,22 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import FLAG, NOW, STANDING, later, someone
+from tests.adapters.persistence.samples import FLAG, NOW, STANDING, add_to_now, build_actor
 
 APPRAISE = "pass_appraisal"
 
 
 @pytest.fixture
-def filled(database: Database) -> Database:
+def database_with_tasks(database: Database) -> Database:
     """Three appraisals, the second late and with an agency asked; then one to put on a list."""
-    consultation = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, later(days=9))
+    consultation = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, add_to_now(days=9))
     for number, due in enumerate((3, -1, 2)):
         samples.store(
             database,
             NominationStage.IN_APPRAISAL,
             f"u{number}",
-            due_at=later(days=due),
-            stage_since=later(hours=-number),
+            due_at=add_to_now(days=due),
+            stage_since=add_to_now(hours=-number),
             consultations=(consultation,) if number == 1 else (),
         )
     samples.store(database, NominationStage.AWAITING_COUNCIL, "u3")
@@ -38,29 +38,29 @@ def units(database: Database, filters: TodoCategory = TodoCategory(), **options:
     return "".join(one.case.unit_id[1:] for one in found if one.case)
 
 
-def test_a_queue_is_narrowed_sorted_and_paged(filled):
-    assert units(filled) == "2031", "last what cannot be done before others have answered"
-    assert units(filled, turned=True) == "1302"
-    assert units(filled, order=CaseOrder.NAME) == "0123"
-    assert units(filled, order=CaseOrder.WAITING) == "2103"
-    assert units(filled, start=1, limit=2) == "03"
-    assert units(filled, TodoCategory(act=APPRAISE)) == "201"
-    assert units(filled, TodoCategory(is_late=True)) == "1"
-    assert units(filled, TodoCategory(is_asked=True)) == "1"
-    assert units(filled, TodoCategory(award_id="another")) == ""
-    assert units(filled, TodoCategory(is_named=True)) == ""
+def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
+    assert units(database_with_tasks) == "2031", "last what cannot be done before others have answered"
+    assert units(database_with_tasks, turned=True) == "1302"
+    assert units(database_with_tasks, order=CaseOrder.NAME) == "0123"
+    assert units(database_with_tasks, order=CaseOrder.WAITING) == "2103"
+    assert units(database_with_tasks, start=1, limit=2) == "03"
+    assert units(database_with_tasks, TodoCategory(act=APPRAISE)) == "201"
+    assert units(database_with_tasks, TodoCategory(is_late=True)) == "1"
+    assert units(database_with_tasks, TodoCategory(is_asked=True)) == "1"
+    assert units(database_with_tasks, TodoCategory(award_id="another")) == ""
+    assert units(database_with_tasks, TodoCategory(is_named=True)) == ""
 
 
-def test_a_task_says_whose_opinion_its_case_waits_for(filled):
-    first, *_, last = filled.records.list_todos(STANDING, NOW)
+def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
+    first, *_, last = database_with_tasks.records.list_todos(STANDING, NOW)
     assert (first.agencies, last.agencies) == ((), ("so-thue",))
-    (agency_task,) = filled.records.list_todos(someone("x", (Role.AGENCY_OFFICER, "so-thue")), NOW)
+    (agency_task,) = database_with_tasks.records.list_todos(build_actor("x", (Role.AGENCY_OFFICER, "so-thue")), NOW)
     assert (agency_task.task.act, agency_task.award_id) == ("answer_consultation", FLAG)
     assert agency_task.agencies == ()
 
 
-def test_parts_of_a_queue_are_counted(filled):
-    sorts = filled.records.count_by_category(STANDING, NOW + timedelta(minutes=1))
+def test_parts_of_a_queue_are_counted(database_with_tasks):
+    sorts = database_with_tasks.records.count_by_category(STANDING, NOW + timedelta(minutes=1))
     assert sorts == {
         TodoCategory(APPRAISE, FLAG, is_unassigned=True): 2,
         TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True, is_unassigned=True): 1,

@@ -10,17 +10,17 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LONG_AGO, NOW, act, later, officer, someone
+from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_act, build_actor, build_officer
 
 
 def test_tasks_come_and_go_with_the_state(database):
     case = samples.propose(database)
     assert database.records.list_case_tasks(case.chain) == ()
-    back = samples.send_back(database, case, due_at=later(days=5))
+    back = samples.send_back(database, case, due_at=add_to_now(days=5))
     (task,) = database.records.list_case_tasks(case.chain)
     assert (task.act, task.role, task.scope_id) == ("resubmit", Role.UNIT_OFFICER, "ban-dan-toc")
-    assert (task.since, task.until, task.title) == (NOW, later(days=5), "Ban Dân tộc")
-    samples.move(database, back, NominationAct.RESUBMIT, act("k3", officer("ban-dan-toc")))
+    assert (task.since, task.until, task.title) == (NOW, add_to_now(days=5), "Ban Dân tộc")
+    samples.move(database, back, NominationAct.RESUBMIT, build_act("k3", build_officer("ban-dan-toc")))
     assert database.records.list_case_tasks(case.chain) == ()
 
 
@@ -28,16 +28,16 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
     step = samples.opened_round()
     database.cases.record_round(step)
     after = samples.scored(step.state, "u1", "90", "k2")
-    later_on = samples.altered(after, stage_since=later(days=1))
+    later_on = samples.altered(after, stage_since=add_to_now(days=1))
     database.cases.record_round(later_on)
     scores = [task for task in database.records.list_case_tasks(step.state.chain) if task.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
-    assert {task.until for task in scores} == {later(days=20)}
+    assert {task.until for task in scores} == {add_to_now(days=20)}
 
 
 def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_deadline(database):
-    first = Task("nomination:n", "close_consultation", Role.STANDING_OFFICER, "so-noi-vu", NOW, later(days=1))
-    second = replace(first, until=later(days=2))
+    first = Task("nomination:n", "close_consultation", Role.STANDING_OFFICER, "so-noi-vu", NOW, add_to_now(days=1))
+    second = replace(first, until=add_to_now(days=2))
 
     def store(*tasks):
         with Session(database.engine) as session, session.begin():
@@ -55,18 +55,18 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database):
     database.cases.record_round(samples.opened_round())
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
-        actor = replace(someone("x"), appointments=held)
+        actor = replace(build_actor("x"), appointments=held)
         return [task.act for task in database.records.list_user_tasks(actor, at)]
 
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == ["submit_self_score"]
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO, NOW)) == []
-    assert acts(Appointment(Role.UNIT_OFFICER, "u1", later(days=1))) == []
+    assert acts(Appointment(Role.UNIT_OFFICER, "u1", add_to_now(days=1))) == []
     assert acts(Appointment(Role.BLOC_LEADER, "u1", LONG_AGO)) == []
     both = (Appointment(Role.BLOC_LEADER, "vhxh", LONG_AGO), Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO))
     # The scores cannot be adopted while a unit still has time to enter its own.
     assert acts(*both) == ["submit_self_score"]
     # What has no limit comes after what has one.
-    assert acts(*both, at=later(days=21)) == ["submit_self_score", "adopt_scores"]
+    assert acts(*both, at=add_to_now(days=21)) == ["submit_self_score", "adopt_scores"]
 
 
 def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
@@ -79,7 +79,7 @@ def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
         returned.append(samples.send_back(database, proposed.state).chain)
 
     def near(*cases: str) -> list[str]:
-        found = database.records.list_tasks_for_same_acts(cases, officer("u1"), NOW)
+        found = database.records.list_tasks_for_same_acts(cases, build_officer("u1"), NOW)
         return sorted(task.subject for task in found)
 
     assert near(returned[0]) == returned
@@ -104,20 +104,20 @@ def _notice(key: str, account_id: str = "") -> Notice:
 def test_a_notice_is_sent_once(database):
     database.cases.notify(_notice("n1"))
     database.cases.notify(_notice("n1"))
-    assert database.records.list_notices(officer("u1"), NOW).items == (_notice("n1"),)
+    assert database.records.list_notices(build_officer("u1"), NOW).items == (_notice("n1"),)
 
 
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
     database.cases.notify(_notice("n1", account_id="other"))
-    assert database.records.list_notices(officer("u1"), NOW).items == ()
-    assert len(database.records.list_notices(someone("other"), NOW).items) == 1
-    assert database.records.list_notices(officer("u2"), NOW).items == ()
+    assert database.records.list_notices(build_officer("u1"), NOW).items == ()
+    assert len(database.records.list_notices(build_actor("other"), NOW).items) == 1
+    assert database.records.list_notices(build_officer("u2"), NOW).items == ()
 
 
 def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
         database.cases.notify(_notice(f"n{number}"))
-    first = database.records.list_notices(officer("u1"), NOW, limit=3)
-    rest = database.records.list_notices(officer("u1"), NOW, first.next_cursor, 3)
+    first = database.records.list_notices(build_officer("u1"), NOW, limit=3)
+    rest = database.records.list_notices(build_officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]
     assert rest.next_cursor == ""

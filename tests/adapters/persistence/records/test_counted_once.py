@@ -17,7 +17,7 @@ from suyton.domain.rules.terms import CommendationKind, Station
 from tests.adapters.rules.test_own_awards import CITIZEN
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import UNIT, PeopleOffice
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 
 FIGHTER = "provincial_emulation_fighter"
 MOVEMENT, ROUTE = CommendationKind.MOVEMENT, (Station.APPRAISAL, Station.DECISION)
@@ -113,7 +113,7 @@ def pass_as_released(office, case):
 @pytest.fixture
 def earlier_office(office):
     """An office under the rules by which a certificate needs two initiatives."""
-    office.rulebook = rule_packs().select_rulebook_for_year(2025)
+    office.rulebook = load_rule_packs().select_rulebook_for_year(2025)
     office.database.rulebooks.save_rulebooks([office.rulebook], office.now)
     return office
 

@@ -42,15 +42,15 @@ from suyton.domain.units.organisation import Unit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import NOW, STANDING, act, done, move, store
-from tests.fixtures.province import rule_packs
+from tests.adapters.persistence.samples import NOW, STANDING, apply_request, build_act, move, store
+from tests.fixtures.province import load_rule_packs
 
 UNIT = "ban-dan-toc"
 CHAIN = f"subject:{UNIT}"
 
 
 def passed(case: Nomination) -> Step[Nomination]:
-    return nomination.apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act(f"pass-{case.id}", STANDING))
+    return nomination.apply_nomination_act(case, NominationAct.PASS_APPRAISAL, build_act(f"pass-{case.id}", STANDING))
 
 
 def in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
@@ -80,7 +80,7 @@ def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> ListAct
 
 def apply_signal(case: Nomination, list_act: ListAct) -> Step[Nomination]:
     act = Act(list_act.key, SYSTEM_ACTOR, NOW, list_act.reason)
-    return record_act_from_other_case(case, list_act, act, rule_packs().select_rulebook_for_year(2023))
+    return record_act_from_other_case(case, list_act, act, load_rule_packs().select_rulebook_for_year(2023))
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):
@@ -112,14 +112,14 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
     records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
     database.cases.record_nomination(cancelled(step.state))
-    codes = {one.code for one in database.records.list_notices(samples.officer("so-y-te"), NOW).items}
+    codes = {one.code for one in database.records.list_notices(samples.build_officer("so-y-te"), NOW).items}
     assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
 
 
 def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
     case = store(database, NominationStage.AWAITING_UNIT_DECISION)
-    own = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
-    database.cases.record_nomination(done(case, own, "own"))
+    own = RecordUnitDecision(samples.build_officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
+    database.cases.record_nomination(apply_request(case, own, "own"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("12/QĐ-BDT", date(2023, 10, 30))
 
@@ -225,12 +225,12 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
 
 
 def refused(case: Nomination) -> Step[Nomination]:
-    return done(case, Refuse(STANDING, "Chưa đủ tiêu chuẩn"), "no")
+    return apply_request(case, Refuse(STANDING, "Chưa đủ tiêu chuẩn"), "no")
 
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
-    unit = samples.officer(case.unit_id)
-    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+    unit = samples.build_officer(case.unit_id)
+    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
 
 
 @each_use
@@ -245,12 +245,12 @@ def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
 
 def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
     case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
-    back = move(database, case, NominationAct.RETURN, act("b", STANDING, reason="Thiếu"))
+    back = move(database, case, NominationAct.RETURN, build_act("b", STANDING, reason="Thiếu"))
     other = in_appraisal(database, "n-2", initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed):
         let_pass(database, other)
-    again = move(database, back, NominationAct.RESUBMIT, act("again", samples.officer(UNIT)))
-    move(database, again, NominationAct.PASS_APPRAISAL, act("pass-2", STANDING))
+    again = move(database, back, NominationAct.RESUBMIT, build_act("again", samples.build_officer(UNIT)))
+    move(database, again, NominationAct.PASS_APPRAISAL, build_act("pass-2", STANDING))
 
 
 def test_an_awarded_case_is_named_with_its_decision(database):
@@ -289,7 +289,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
         route = (Station.APPRAISAL, Station.FORWARDING)
         forwarded = store(database, NominationStage.FORWARDED, unit, route=route)
         answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
-        step = done(forwarded, answer, f"answer-{unit}")
+        step = apply_request(forwarded, answer, f"answer-{unit}")
         database.cases.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1234/QĐ-TTg", date(2023, 9, 1))
@@ -298,7 +298,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
     again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
     wrongly = database.records.get_nomination(honour.nomination_id)
-    database.cases.record_nomination(done(wrongly, again, "again"))
+    database.cases.record_nomination(apply_request(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
@@ -311,7 +311,7 @@ def record(database, case, *requests):
     for request in requests:
         if isinstance(request, TakeBack):
             request = replace(request, before=database.cases.nomination_before(case))
-        step = done(case, request, f"act-{case.revision}")
+        step = apply_request(case, request, f"act-{case.revision}")
         database.cases.record_nomination(step)
         case = step.state
     return case
@@ -324,7 +324,7 @@ def record_signal(database, case, list_act):
 
 
 PERSON = {"subject_id": "a", "subject_name": "Nguyễn Văn Á"}
-OWN_DECISION = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
+OWN_DECISION = RecordUnitDecision(samples.build_officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
 
 
 def test_only_a_corrected_name_renames_the_record(database):
@@ -341,7 +341,7 @@ def test_only_a_corrected_name_renames_the_record(database):
 def test_a_name_put_right_in_a_new_proposal_reaches_the_record(database):
     case = store(database, NominationStage.WITHDRAWN, **PERSON)
     again = replace(case, subject_name="Nguyễn Văn A")
-    move(database, again, NominationAct.PROPOSE, act("again", samples.officer(UNIT)))
+    move(database, again, NominationAct.PROPOSE, build_act("again", samples.build_officer(UNIT)))
     assert database.subject_records.subject("a").name == "Nguyễn Văn A"
 
 

@@ -8,10 +8,10 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
-from tests.adapters.persistence.samples import NOW, STANDING, later, officer, someone
+from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_actor, build_officer
 
 UNIT = "ban-dan-toc"
-OFFICER = officer(UNIT)
+OFFICER = build_officer(UNIT)
 EXCELLENT = Rating(2022, RatingLevel.EXCELLENT)
 PAPER = DocumentReference("ef" * 32, 10, "application/pdf", "xep-loai.pdf", "rating")
 CHAIN = f"subject:{UNIT}"
@@ -31,7 +31,7 @@ def test_a_declared_fact_counts_only_once_it_is_confirmed(database):
     assert records.record(UNIT).ratings == ()
     (task,) = database.records.list_user_tasks(STANDING, NOW)
     assert (task.subject, task.act, task.title) == (CHAIN, "confirm_fact", "Ban Dân tộc")
-    records.confirm(UNIT, "f1", STANDING, "k2", later(hours=1))
+    records.confirm(UNIT, "f1", STANDING, "k2", add_to_now(hours=1))
     (rating,) = records.record(UNIT).ratings
     assert (rating.year, rating.level, rating.evidence) == (2022, "excellent", PAPER.sha256)
     assert database.records.list_user_tasks(STANDING, NOW) == ()
@@ -44,11 +44,11 @@ def test_each_act_delivered_twice_is_done_once(database):
     for _ in range(2):
         declared = records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     for _ in range(2):
-        confirmed = records.confirm(UNIT, "f1", STANDING, "k2", later(hours=1))
+        confirmed = records.confirm(UNIT, "f1", STANDING, "k2", add_to_now(hours=1))
     for _ in range(2):
-        struck = records.strike(UNIT, "f1", "Nhầm năm", STANDING, "k3", later(hours=2))
+        struck = records.strike(UNIT, "f1", "Nhầm năm", STANDING, "k3", add_to_now(hours=2))
     for _ in range(2):
-        closed = records.close_year(UNIT, 2022, STANDING, "k4", later(hours=3))
+        closed = records.close_year(UNIT, 2022, STANDING, "k4", add_to_now(hours=3))
     chain = database.records.list_chain_entries(CHAIN)
     receipts = declared, confirmed, struck, closed
     assert [one.hash for one in chain] == [one.hash for one in receipts]
@@ -68,7 +68,7 @@ def test_a_key_belongs_to_one_act_of_one_person(database):
 
 def test_what_is_refused_leaves_nothing_behind(database):
     records = database.subject_records
-    outsider = officer("so-y-te")
+    outsider = build_officer("so-y-te")
     with pytest.raises(NotAuthorised):
         records.declare(UNIT, "f1", EXCELLENT, None, outsider, "k1", NOW)
     with pytest.raises(FactInvalid):
@@ -84,7 +84,7 @@ def test_what_is_refused_leaves_nothing_behind(database):
 def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
-    elsewhere = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
+    elsewhere = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
     for actor in (OFFICER, elsewhere):
         with pytest.raises(NotAuthorised):
             records.confirm(UNIT, "f1", actor, "k2", NOW)

@@ -44,7 +44,7 @@ def test_a_paper_that_pays_twice_is_not_signed(database):
 
 def issue(database, draft):
     decision = database.cases.record_decision(to_be_numbered(database, draft)).decision
-    for step in (samples.filled, samples.issued):
+    for step in (samples.record_numbered_paper, samples.issued):
         decision = database.cases.record_decision(step(decision)).decision
     return decision
 

@@ -28,7 +28,7 @@ from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, Rec
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
 from tests.adapters.rules.tables.table import YEAR, awards, claim_of, get_rulebook, record_of, rows
-from tests.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone, tally_of
+from tests.domain.cases import FLAG, NOW, ballot, build_actor, build_nomination, candidate, tally_of
 from tests.support.rows import each_of
 
 OVERLAYS = ("", "bac-kan", "son-ha")
@@ -98,7 +98,7 @@ FORWARD = (
 )
 """What moves a case on where nothing befalls it; the last act depends on the route's end."""
 
-ACTORS = {role: someone(role) for role in (Role.UNIT_OFFICER, Role.STANDING_OFFICER)}
+ACTORS = {role: build_actor(role) for role in (Role.UNIT_OFFICER, Role.STANDING_OFFICER)}
 ACTORS[Role.PROCESS] = SYSTEM_ACTOR
 
 
@@ -120,7 +120,7 @@ def _onward(case: Nomination) -> Nomination:
 
 def _walk(stations: tuple[Station, ...]) -> Iterator[Nomination]:
     """A case at every stage of its route, to the end."""
-    case = replace(nomination(), route=stations)
+    case = replace(build_nomination(), route=stations)
     yield case
     while case.stage not in CLOSED_STAGES:
         assert case.revision < 20, "it goes round in circles"

@@ -15,7 +15,7 @@ from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalUnavailable
 from tests.api.callers import API, KINDS, sign_in_client
 from tests.fixtures.browser import served
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 from tests.support.servers.small_portal import SmallPortal
 
 UNIT, STANDING = "so-cong-thuong", "so-noi-vu"
@@ -137,7 +137,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         case = entry.chain.removeprefix("nomination:")
         await office.do(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
         place = await report_all(portal, place)
-        small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
+        small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=build_plain_pdf("more"))
         for _ in range(2):
             await intake.run_once()
         await report_all(portal, place)

@@ -14,7 +14,7 @@ import pytest
 from api.features.single_sign_on import flow as openid
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app, visit
 
 PUBLIC = "http://service.test"
@@ -65,7 +65,7 @@ def issuer() -> Iterator[str]:
 @pytest.fixture
 async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
     """Somebody's browser before a service that knows two providers."""
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     secret, file = tmp_path / "secret", tmp_path / "providers.toml"
     secret.write_text("a secret")
     file.write_text(FILE.format(issuer=issuer, secret=secret))

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import httpx
 import pytest
 
-from tests.api.callers import API, ApiClient, Json, code, fresh_key, sign_in_client
+from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.signing_in import sign_in
 
@@ -30,7 +30,7 @@ async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: s
     given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
     assert given.status_code == 201, given.text
     again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
-    assert code(again) == (409, "link_used")
+    assert read_problem(again) == (409, "link_used")
     return ApiClient(client, given.json()["token"])
 
 
@@ -66,7 +66,7 @@ async def test_a_rating_is_recorded_once_with_its_source(client, staff):
         assert "Theo hệ thống khác: /can-bo 2024-1" in (await browser.get(f"/subjects/{UNIT}")).text
     other = RATING | {"subject_id": UNIT, "content": {"year": 2024, "level": "good"}}
     changed = await send_event(staff, "unit:fact:declared", "2024-1", other)
-    assert code(changed) == (409, "idempotency_key_reused")
+    assert read_problem(changed) == (409, "idempotency_key_reused")
 
 
 @pytest.mark.parametrize(
@@ -85,19 +85,19 @@ async def test_a_rating_is_recorded_once_with_its_source(client, staff):
     ],
 )
 async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refused):
-    assert code(await send_event(staff, type_, fresh_key(), data)) == refused
+    assert read_problem(await send_event(staff, type_, make_unique_key(), data)) == refused
 
 
 async def test_a_token_for_the_inbox_opens_nothing_else(staff):
-    assert code(await staff.ask("/nominations")) == (403, "token_narrow")
-    assert code(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
+    assert read_problem(await staff.ask("/nominations")) == (403, "token_narrow")
+    assert read_problem(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
 
 
 async def test_nobody_signs_in_to_a_service_account(client, staff):
     credentials = {"login": "phan-mem-can-bo", "password": "program"}
-    assert code(await client.post(f"{API}/session", json=credentials)) == (401, "sign_in_refused")
+    assert read_problem(await client.post(f"{API}/session", json=credentials)) == (401, "sign_in_refused")
     keeper = await sign_in_client(client, "quan-tri")
-    assert code(await keeper.ask("/people/phan-mem-can-bo/link")) == (404, "unknown")
+    assert read_problem(await keeper.ask("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
 async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, office):

@@ -3,22 +3,22 @@
 from datetime import UTC, datetime
 
 from suyton.adapters.persistence.history.order import OrderedEntry
-from tests.api.callers import code, fresh_key
+from tests.api.callers import make_unique_key, read_problem
 from tests.fixtures.province import PASSWORD
 
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
 async def test_administrators_alone_manage_subscriptions(without_temporal, auditor, admin, sqlite_database):
-    assert code(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
+    assert read_problem(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
     for address in ("vanthu.example.vn", "ftp://vanthu.example.vn", "https://a:b@vanthu.example.vn"):
         refused = await admin.act("/subscriptions", {**WANTED, "address": address})
-        assert code(refused) == (422, "address_unfit")
+        assert read_problem(refused) == (422, "address_unfit")
 
     refused = await admin.act("/subscriptions", {**WANTED, "types": ["unit:nomination:proposd"]})
-    assert code(refused) == (422, "event_type_unknown"), "it would never hear anything"
+    assert read_problem(refused) == (422, "event_type_unknown"), "it would never hear anything"
 
-    key = fresh_key()
+    key = make_unique_key()
     begun = await admin.act("/subscriptions", WANTED, key=key)
     assert begun.status_code == 201, begun.text
     assert (await admin.act("/subscriptions", WANTED, key=key)).json() == begun.json()
@@ -35,8 +35,8 @@ async def test_administrators_alone_manage_subscriptions(without_temporal, audit
     assert secret in page.text, page.text
     without_temporal.cookies.clear()
     for path in (here, f"{here}/unsent", f"{here}/secrets"):
-        assert code(await auditor.ask(path)) == (404, "unknown")
-    assert code(await auditor.act(f"{here}/key", {})) == (404, "unknown")
+        assert read_problem(await auditor.ask(path)) == (404, "unknown")
+    assert read_problem(await auditor.act(f"{here}/key", {})) == (404, "unknown")
 
     await admin.do(f"{here}/key", {})
     assert (await admin.read(here))["keys"][1:] == listed["keys"]

@@ -18,7 +18,7 @@ from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
-from tests.api.callers import API, MERIT, code, sign_in_client
+from tests.api.callers import API, MERIT, read_problem, sign_in_client
 from tests.factories.held_files import HeldFiles
 from tests.factories.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from tests.pages.page_reading import open_page, read_page
@@ -32,8 +32,8 @@ MOVEMENT = "chuyen-doi-so-2026-2030"
 
 
 @pytest.fixture
-async def app(there, tmp_path):
-    return await build_app(there.database, tmp_path)
+async def app(registrar, tmp_path):
+    return await build_app(registrar.database, tmp_path)
 
 
 @pytest.fixture
@@ -56,17 +56,17 @@ async def publish(office, here=HERE, **more):
     return await office.act(f"{here}/publication", {"revision": revision, **more})
 
 
-def awaited(there, chain=f"exemplar:{MODEL}"):
-    return {(one.act, one.scope_id) for one in there.database.records.list_case_tasks(chain)}
+def awaited(registrar, chain=f"exemplar:{MODEL}"):
+    return {(one.act, one.scope_id) for one in registrar.database.records.list_case_tasks(chain)}
 
 
-def awarded(there, **fields):
+def awarded(registrar, **fields):
     """Another case of the flag's unit, which the unit decides itself."""
-    flag, unit = there.database.records.get_nomination(AWARDED), there.actor("ban-dan-toc")
+    flag, unit = registrar.database.records.get_nomination(AWARDED), registrar.actor("ban-dan-toc")
     blank = replace(flag, id="2026.other", year=2026, award_id=MERIT, round_id="", decision_id="")
     new = replace(blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields)
-    case = there.moved(new, NominationAct.PROPOSE, there.act(unit))
-    return there.moved(case, NominationAct.RECORD_UNIT_DECISION, there.act(unit))
+    case = registrar.moved(new, NominationAct.PROPOSE, registrar.act(unit))
+    return registrar.moved(case, NominationAct.RECORD_UNIT_DECISION, registrar.act(unit))
 
 
 @pytest.mark.parametrize(
@@ -80,23 +80,23 @@ async def test_anybody_finds_a_model_by_field_year_unit_and_words(visitor, asked
     assert len(listed) == is_found
 
 
-async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, there, office, unit):
+async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, registrar, office, unit):
     await unit.do(f"{HERE}/consents/end", {"person": "hà thị na"})
     assert [(await visitor.get(one)).status_code for one in (HERE, PUBLIC)] == [404, 404]
-    assert awaited(there) == {("write_exemplar", "ban-dan-toc")}
+    assert awaited(registrar) == {("write_exemplar", "ban-dan-toc")}
     await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
-    assert code(await publish(office)) == (409, "consent_missing")
+    assert read_problem(await publish(office)) == (409, "consent_missing")
     await unit.do(f"{HERE}/method", METHOD | {"people": []})
     refused = await office.act(f"{HERE}/publication", {"revision": 7})
-    assert code(refused) == (409, "exemplar_changed")
-    assert code(await publish(unit)) == (403, "not_authorised")
-    assert code(await publish(office)) == (422, "consent_withdrawn")
+    assert read_problem(refused) == (409, "exemplar_changed")
+    assert read_problem(await publish(unit)) == (403, "not_authorised")
+    assert read_problem(await publish(office)) == (422, "consent_withdrawn")
     page = await open_as(visitor, "so-noi-vu", f"{HERE}/edit")
     assert "đã rút lại sự đồng ý: Hà Thị Na" in page.text
     assert "remark" in page.form("publish_exemplar").fields
     assert (await publish(office, remark="Đã bỏ ảnh và số điện thoại")).is_success
     refused = await office.act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
-    assert code(refused) == (409, "consent_missing")
+    assert read_problem(refused) == (409, "consent_missing")
     assert "1.240" in (await visitor.get(HERE)).text
     await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
     assert (await visitor.get(PUBLIC)).status_code == 404, "she can withdraw again"
@@ -117,30 +117,30 @@ async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawa
     await unit.do(f"{HERE}/consents/end", withdrawal)
     await unit.do_twice(f"{HERE}/consents", withdrawal | {"paper": paper})
     refused = await unit.act(f"{HERE}/method", METHOD | {"papers": [paper | {"kind": "other"}]})
-    assert code(refused) == (422, "consent_paper_shown")
+    assert read_problem(refused) == (422, "consent_paper_shown")
     await unit.do(f"{HERE}/consents/end", withdrawal)
     refused = await unit.act(f"{HERE}/consents", withdrawal | {"paper": paper})
-    assert code(refused) == (422, "consent_paper_withdrawn")
+    assert read_problem(refused) == (422, "consent_paper_withdrawn")
     await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na", "Hà Na"]})
     refused = await unit.act(f"{HERE}/consents", {"person": "Hà Na", "paper": paper})
-    assert code(refused) == (422, "consent_paper_withdrawn"), "nor under another spelling"
+    assert read_problem(refused) == (422, "consent_paper_withdrawn"), "nor under another spelling"
     await unit.do(f"{HERE}/consents", withdrawal | {"paper": await unit.hand_in("new_consent")})
     await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
     assert (await publish(office)).is_success
 
 
-async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, there, office, unit):
-    case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
+async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, registrar, office, unit):
+    case = awarded(registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
     await office.do("/exemplars", TITLE_AND_SECTOR | {"nomination_id": case.id}, 201)
     id_ = build_exemplar_id(case.id)
     here = f"/exemplars/{id_}"
     await unit.do(f"{here}/method", METHOD | {"people": []})
     await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
     assert (await publish(office, here)).is_success
-    there.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
+    registrar.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
     assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
-    assert there.database.records.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
-    assert awaited(there, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
+    assert registrar.database.records.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
+    assert awaited(registrar, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
 
 
 async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office):
@@ -154,45 +154,45 @@ async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office)
     assert (response.status_code, b"was taken" in response.content) == (200, False)
 
 
-async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(there, unit, taker):
+async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(registrar, unit, taker):
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     url = f"/documents/{proof['sha256']}"
-    assert code(await unit.ask(url)) == (404, "unknown")
-    files = FileAccess(HeldFiles(), there.database)
-    for reader in (replace(there.actor(AWAITED), account_id="colleague"), there.actor("van-thu")):
-        assert files.can_read_file(reader, proof["sha256"], there.now)
+    assert read_problem(await unit.ask(url)) == (404, "unknown")
+    files = FileAccess(HeldFiles(), registrar.database)
+    for reader in (replace(registrar.actor(AWAITED), account_id="colleague"), registrar.actor("van-thu")):
+        assert files.can_read_file(reader, proof["sha256"], registrar.now)
 
 
-async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, office, unit, taker):
-    case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON)
+async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(registrar, office, unit, taker):
+    case = awarded(registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON)
     opening = TITLE_AND_SECTOR | {"nomination_id": case.id}
-    assert code(await unit.act("/exemplars", opening)) == (403, "not_authorised")
+    assert read_problem(await unit.act("/exemplars", opening)) == (403, "not_authorised")
     assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
     here = f"/exemplars/{build_exemplar_id(case.id)}"
-    assert code(await taker.ask(here)) == (404, "unknown")
-    assert code(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
+    assert read_problem(await taker.ask(here)) == (404, "unknown")
+    assert read_problem(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
     await unit.do(f"{here}/method", METHOD | {"people": []})
-    assert code(await publish(office, here)) == (409, "consent_missing")
+    assert read_problem(await publish(office, here)) == (409, "consent_missing")
     await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
     assert (await publish(office, here)).is_success
 
 
-async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, there, office):
-    case = there.database.records.get_nomination(AWARDED)
-    case = there.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
+async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, registrar, office):
+    case = registrar.database.records.get_nomination(AWARDED)
+    case = registrar.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
-    there.process(case, NominationAct.CANCEL)
-    assert ((await visitor.get(PUBLIC)).status_code, awaited(there)) == (404, set())
+    registrar.process(case, NominationAct.CANCEL)
+    assert ((await visitor.get(PUBLIC)).status_code, awaited(registrar)) == (404, set())
     events = await office.read_list("/events", case=f"exemplar:{MODEL}")
     assert [one["type"] for one in events[-2:]] == ["decision:exemplar:corrected", "decision:exemplar:withdrawn"]
     refused = await office.act("/exemplars", TITLE_AND_SECTOR | {"nomination_id": AWARDED})
-    assert code(refused) == (409, "not_awarded")
+    assert read_problem(refused) == (409, "not_awarded")
 
 
-async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, there, office, unit, taker):
+async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, registrar, office, unit, taker):
     async def public_and_counted():
-        year = there.database.records.get_exemplar(MODEL).published_on.year
+        year = registrar.database.records.get_exemplar(MODEL).published_on.year
         counts = await office.read("/statistics/exemplars", year=year)
         assert (counts["found"], counts["taken_up"]) == (1, 1)
         reached = (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"]
@@ -200,25 +200,25 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, there
 
     result = {"reached": "6", "proof": await taker.hand_in("uptake_proof")}
     refused = await taker.act(f"{UPTAKE}/result", {"reached": "6"})
-    assert code(refused) == (422, "dossier_incomplete")
+    assert read_problem(refused) == (422, "dossier_incomplete")
     await taker.do(f"{UPTAKE}/result", result)
     assert await public_and_counted() == (None, 0)
     assert (await unit.read(HERE))["uptakes"] == {}
     refused = await taker.act(f"{UPTAKE}/confirmation", {"is_confirmed": True})
-    assert code(refused) == (403, "not_authorised")
+    assert read_problem(refused) == (403, "not_authorised")
     await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     assert await public_and_counted() == ("6", 1)
-    assert code(await taker.act(f"{UPTAKE}/result", result)) == (409, "uptake_confirmed")
+    assert read_problem(await taker.act(f"{UPTAKE}/result", result)) == (409, "uptake_confirmed")
     assert (await visitor.get(f"{HERE}/papers/{result['proof']['sha256']}")).status_code == 404
     await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
     assert await public_and_counted() == (None, 0)
-    assert awaited(there) == {("report_uptake", AWAITED)}
+    assert awaited(registrar) == {("report_uptake", AWAITED)}
 
 
-async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, there, office, taker):
+async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, office, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
-    table = AdoptScoreTable(there.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
-    there.done(there.database.records.get_round(BY_TABLE), table)
+    table = AdoptScoreTable(registrar.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
+    registrar.done(registrar.database.records.get_round(BY_TABLE), table)
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, AWAITED)
@@ -229,17 +229,17 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
     assert json.loads(offered) == proof | {"kind": "evidence:A"}
 
 
-def test_a_unit_is_reminded_once_and_not_before_its_time(there):
+def test_a_unit_is_reminded_once_and_not_before_its_time(registrar):
     reminded = []
     for days in (1, 60, 61):
-        there.database.exemplars.remind_units_of_due_reports(there.now + timedelta(days))
-        notices = there.database.records.list_notices(there.actor(AWAITED), there.now).items
+        registrar.database.exemplars.remind_units_of_due_reports(registrar.now + timedelta(days))
+        notices = registrar.database.records.list_notices(registrar.actor(AWAITED), registrar.now).items
         reminded.append([one.code for one in notices].count("uptake_due"))
     assert reminded == [0, 1, 1]
 
 
 @pytest.mark.parametrize("way", ["with its dossier", "on request"])
-async def test_forgetting_leaves_no_word_name_or_file(visitor, app, there, office, way):
+async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, office, way):
     photo, place = BytesIO(), Image.Exif()
     place[0x010E] = "where it was taken"
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
@@ -248,36 +248,36 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, there, offic
     await office.do(f"{HERE}/correction", pictured)
     response = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
     assert (response.headers["content-type"], b"was taken" in response.content) == ("image/jpeg", False)
-    records, store = there.database.records, app.state.container.store
+    records, store = registrar.database.records, app.state.container.store
     if way == "on request":
         await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
         await office.do(f"{HERE}/destruction", {})
     else:
-        destroy = DestroyDossier(there.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
-        there.done(records.get_nomination(AWARDED), destroy)
-    notices = records.list_notices(there.actor("ban-dan-toc"), there.now)
+        destroy = DestroyDossier(registrar.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
+        registrar.done(records.get_nomination(AWARDED), destroy)
+    notices = records.list_notices(registrar.actor("ban-dan-toc"), registrar.now)
     left = repr((records.get_exemplar(MODEL), records.list_chain_entries(f"exemplar:{MODEL}"), notices))
     assert not [one for one in ("Hà Thị Na", PERSON, "chợ", picture["sha256"]) if one in left]
     assert not list(records.find_broken_audit_links())
-    there.database.verifications.verify("night", store, "")
+    registrar.database.verifications.verify("night", store, "")
     assert not store.has(picture["sha256"])
     await sign_in(visitor, "so-noi-vu")
     assert "Đã hủy nội dung" in (await visitor.get(f"{HERE}/edit")).text
 
 
 @pytest.mark.parametrize(("language", "typed"), [("vi", "1.240,125"), ("en", "1,240.125")])
-async def test_figures_are_typed_as_the_page_writes_them(visitor, there, language, typed):
+async def test_figures_are_typed_as_the_page_writes_them(visitor, registrar, language, typed):
     await sign_in(visitor, "so-noi-vu")
     visitor.cookies.set(LANGUAGE_COOKIE, language)
     for change in ({"gains.0.after": typed}, {}):
         form = (await open_page(visitor, f"{HERE}/edit")).form("correct_exemplar")
         answer = await visitor.post(form.action, data=form.untouched | change | {"reason": "Sai số"})
         assert answer.status_code == 303, read_page(answer.text).text
-    method = there.database.records.get_exemplar(MODEL).method
+    method = registrar.database.records.get_exemplar(MODEL).method
     assert ([one.after for one in method.gains], len(method.steps)) == ([Decimal("1240.125")], 1)
 
 
-async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(visitor, there, unit):
+async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(visitor, registrar, unit):
     result = {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"}
     await unit.do(f"/movements/{MOVEMENT}/results", result)
     page = await open_as(visitor, "so-noi-vu", f"/movements/{MOVEMENT}")
@@ -287,20 +287,20 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert "phải được khen thưởng trước" in (await visitor.post(form.action, data=sent)).text
     sent["honours"] = "ban-dan-toc"
     assert (await visitor.post(form.action, data=sent)).status_code == 303
-    assert awaited(there, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
+    assert awaited(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
     summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
-    case = awarded(there, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
-    assert awaited(there, f"movement:{MOVEMENT}") == set()
+    case = awarded(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
+    assert awaited(registrar, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303
-    assert awaited(there, f"movement:{MOVEMENT}") == set()
-    model = there.database.records.get_exemplar(build_exemplar_id(case.id))
+    assert awaited(registrar, f"movement:{MOVEMENT}") == set()
+    model = registrar.database.records.get_exemplar(build_exemplar_id(case.id))
     assert [(one.before, one.after) for one in model.method.gains] == [(310, 1240), (4.5, 2)]
-    assert awaited(there, model.chain) == {("write_exemplar", "ban-dan-toc")}
+    assert awaited(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
-async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, there, office):
-    case = there.database.records.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
-    there.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=there.now)
+async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, office):
+    case = registrar.database.records.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
+    registrar.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=registrar.now)
     [found] = await office.read_list("/exemplars/suggestions", year=2023)
     assert found["nomination_id"] == case.id
     assert (found["unanimous"], found["points_ahead"]) == (["bloc", "council"], "4.5")
@@ -310,7 +310,7 @@ async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason
     assert "hơn mức trung bình 4,5 điểm" in (await visitor.get("/exemplars/new?year=2023")).text
 
 
-async def test_the_last_acts_name_their_model_and_their_movement(visitor, there):
+async def test_the_last_acts_name_their_model_and_their_movement(visitor, registrar):
     page = await open_as(visitor, "so-noi-vu", "/recent")
-    assert there.database.records.get_exemplar(MODEL).title in page.text
+    assert registrar.database.records.get_exemplar(MODEL).title in page.text
     assert "Chuyển đổi số 2026-2030" in page.text

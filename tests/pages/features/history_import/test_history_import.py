@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.api.callers import code, sign_in_client
-from tests.factories.databases import settle
+from tests.api.callers import read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.factories.history_imports import finish_running_imports
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -59,7 +59,7 @@ class Site:
 
 @pytest.fixture
 async def site(sqlite_database, tmp_path):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     async with visit(app) as client:
         yield Site(client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store)
@@ -115,7 +115,7 @@ async def test_the_exceptions_name_the_imported_file_and_both_joined_records(sit
 async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(site):
     body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
     first = {"id": (await site.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
-    assert code(await site.office.act("/history-imports", body)) == (409, "history_import_running")
+    assert read_problem(await site.office.act("/history-imports", body)) == (409, "history_import_running")
     finish_running_imports(site.database, site.store)
     hue, records = site.find_hue(), site.database.subject_records
     struck = records.file(hue.id).facts[0]
@@ -131,7 +131,10 @@ async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_und
     assert (undone["stage"], undone["records_removed"]) == ("history_undone", 2)
     used = records.file(hue.id)
     assert ({fact.standing for fact in used.facts}, used.closed_years) == ({"struck"}, ())
-    assert code(await site.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (409, "wrong_stage")
+    assert read_problem(await site.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (
+        409,
+        "wrong_stage",
+    )
     again = await site.send(*ROWS)
     assert (again["facts_added"], again["records_created"]) == (7, 2)
     site.check_log()
@@ -142,7 +145,7 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
     unit, auditor = [await sign_in_client(site.client, login) for login in ("so-y-te", "kiem-toan")]
     for caller in (unit, auditor):
         for path in ("/history-imports", "/history-imports/preview"):
-            assert code(await caller.act(path, {"pasted": paste(*ROWS)})) == (403, "not_authorised")
+            assert read_problem(await caller.act(path, {"pasted": paste(*ROWS)})) == (403, "not_authorised")
     undo = f"/history-imports/{status['id']}/undo", {"reason": "x"}
     assert [(await caller.act(*undo)).status_code for caller in (unit, auditor)] == [404, 403]
     assert (await unit.ask(f"/documents/{status['file_sha256']}")).status_code == 404
@@ -165,7 +168,7 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
 async def test_a_wrong_cell_is_named_and_nothing_is_imported(site, row, error):
     body = {"pasted": paste(ROWS[0], row)}
     assert (await site.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
-    assert code(await site.office.act("/history-imports", body)) == (422, "list_faulty")
+    assert read_problem(await site.office.act("/history-imports", body)) == (422, "list_faulty")
 
 
 async def test_a_workbook_is_imported_and_undone_on_the_page(site):

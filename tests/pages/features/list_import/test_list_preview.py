@@ -5,13 +5,13 @@ import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.adapters.spreadsheets.test_formats import save_document, set_xls_flags
-from tests.api.callers import API, code, sign_in_client
+from tests.api.callers import API, read_problem, sign_in_client
 from tests.pages.features.list_import.test_proposal_lists import UNIT, Proposed
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
 
@@ -62,7 +62,7 @@ async def test_pasted_cells_are_corrected_on_the_page_and_remembered(without_tem
 
 async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sqlite_database):
     admin = await sign_in_client(without_temporal, "quan-tri")
-    assert code(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
+    assert read_problem(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
     table = {"columns": {"B": "short_name"}, "last_row": 3}
     body = {"pasted": UNITS, "mapping": {"tables": [table]}}
     preview = (await admin.act("/lists/units/preview", body)).json()
@@ -70,16 +70,16 @@ async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sql
     assert [row["reason"] for row in rows] == ["heading", "", "", "below", "total"]
     assert rows[1]["entries"] == [{"name": "Sở Ngoại vụ", "short_name": "NgV"}]
     stale = await admin.act("/lists/units", body | {"confirms": ["0"]})
-    assert code(stale) == (409, "list_changed")
+    assert read_problem(stale) == (409, "list_changed")
     assert "Sở Du lịch" not in list_short_names(sqlite_database)
     done = await admin.act("/lists/units", body | {"confirms": preview["confirms"]})
     assert (done.json()["is_finished"], list_short_names(sqlite_database)["Sở Du lịch"]) == (True, "DL")
 
     table["columns"] = {"B": "colour"}
     assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
-    assert code(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
+    assert read_problem(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
     officer = await sign_in_client(without_temporal, UNIT)
-    assert code(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
+    assert read_problem(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
 
 
 async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_temporal):
@@ -101,8 +101,8 @@ async def test_answers_given_once_complete_all_proposals(clerk, told):
     assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}
     answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
     body["mapping"] = {"answers": answers, "fix_capitals": True}
-    assert code(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
-    files = {"file": ("a.pdf", pdf())}
+    assert read_problem(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
+    files = {"file": ("a.pdf", build_plain_pdf())}
     paper = (await clerk.post(f"{API}/documents", files=files, headers=officer.headers)).json()
     preview = (await officer.act("/lists/proposals/preview", body)).json()
     body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]

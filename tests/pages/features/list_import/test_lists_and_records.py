@@ -9,7 +9,7 @@ from api.services.acts.units import UnitActs
 from suyton.domain.errors import StoreUnavailable
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
-from tests.api.callers import KINDS, code, sign_in_client
+from tests.api.callers import KINDS, read_problem, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.fixtures.province import get_this_year
 from tests.pages.features.list_import.test_proposal_lists import Proposed
@@ -17,7 +17,7 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 
 YEAR = get_this_year()
 HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành tích"
@@ -68,12 +68,12 @@ async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_c
     body = await build_body(officer, *rows) | {"confirms": (await preview(officer, *rows))["confirms"]}
     await sign_in(officer.client, "so-y-te")
     form = (await open_page(officer.client, f"/proposals/list?year={YEAR}&kind=merit")).form("propose")
-    files = {f"paper:{kind}": ("a.pdf", pdf()) for kind in KINDS}
+    files = {f"paper:{kind}": ("a.pdf", build_plain_pdf()) for kind in KINDS}
     data = form.untouched | {"pasted": body["pasted"], "review": "first"}
     form = read_page((await officer.client.post(form.action, data=data, files=files)).text).form("propose")
 
     await officer.do(LISTS, await build_body(officer, "Kim Văn Hai|Bác sĩ||Bằng khen|b"))
-    assert code(await officer.act(LISTS, body)) == (409, "list_changed")
+    assert read_problem(await officer.act(LISTS, body)) == (409, "list_changed")
     page = read_page((await officer.client.post(form.action, data=form.untouched)).text)
     assert "khác lần xem trước" in page.text
     assert list(stored.sent) == ["Kim Văn Hai"]
@@ -103,7 +103,7 @@ async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(with
     second = await build_confirmation("Sở Du lịch", "Sở Thủy lợi")
     statuses = [(await admin.act("/lists/units", first, key="first")).status_code for _ in "123"]
     assert statuses == [503, 200, 200]
-    assert code(await admin.act("/lists/units", second)) == (409, "list_changed")
+    assert read_problem(await admin.act("/lists/units", second)) == (409, "list_changed")
 
 
 async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(officer, stored):
@@ -111,7 +111,7 @@ async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(off
     await officer.do(LISTS, await build_body(officer, f"{nurse}|Bằng khen|a"))
     rows = f"{driver}|Giấy khen|a", f"{driver}|Bằng khen|a"
     body = await build_body(officer, *rows)
-    assert code(await officer.act(LISTS, body)) == (422, "list_faulty")
+    assert read_problem(await officer.act(LISTS, body)) == (422, "list_faulty")
 
     async def list_questions(*rows):
         return [one for one in (await preview(officer, *rows))["questions"] if one["field"] == "same_as"]
@@ -175,10 +175,10 @@ async def test_the_api_names_why_a_list_cannot_be_sent(officer):
         return await client.act(f"{LISTS}/preview", {"pasted": "a"} | fields)
 
     closed = await send(officer, year=2019)
-    assert (code(closed), str(YEAR) in closed.json()["detail"]) == ((409, "year_not_open"), True)
+    assert (read_problem(closed), str(YEAR) in closed.json()["detail"]) == ((409, "year_not_open"), True)
     existing, invented = await send(officer, unit_id="so-xay-dung"), await send(officer, unit_id="nowhere")
-    assert (code(existing), existing.json()["detail"]) == ((403, "not_own_unit"), invented.json()["detail"])
-    assert code(await send(await sign_in_client(officer.client, "quan-tri"))) == (403, "not_authorised")
+    assert (read_problem(existing), existing.json()["detail"]) == ((403, "not_own_unit"), invented.json()["detail"])
+    assert read_problem(await send(await sign_in_client(officer.client, "quan-tri"))) == (403, "not_authorised")
 
 
 async def preview_table(officer, *lines, **fields):

@@ -19,7 +19,7 @@ from tests.pages.files import saved
 from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
 from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
-from tests.support.papers.plain_papers import pdf
+from tests.support.papers.plain_papers import build_plain_pdf
 from workflows.messages import NominationCase
 
 UNIT = "so-xay-dung"
@@ -51,7 +51,7 @@ def recorded(app: FastAPI) -> Proposed:
     return Proposed(app)
 
 
-async def filled(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
+async def download_and_fill_list(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
     """The unit's own list with something written into it."""
     answer = await clerk.get(LIST.replace("list?", "list.xlsx?"))
     workbook = load_workbook(BytesIO(answer.content))
@@ -73,7 +73,7 @@ def forty(page: Worksheet) -> None:
 async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str, address: str = LIST) -> PageRead:
     """What the page says of a list that was sent with these papers."""
     form = (await open_page(clerk, address)).form("propose")
-    files = {f"paper:{one}": (f"{one}.pdf", pdf(), "application/pdf") for one in papers}
+    files = {f"paper:{one}": (f"{one}.pdf", build_plain_pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
     data = without_papers(form.fields) | {"review": "first"}
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
@@ -82,7 +82,7 @@ async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str, addr
 async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, recorded):
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result", "initiative_recognition")
-    preview = await looked_at(clerk, await filled(clerk, forty), *papers)
+    preview = await looked_at(clerk, await download_and_fill_list(clerk, forty), *papers)
     assert "Gửi 40 đề nghị" in preview.text
     assert not recorded.sent
 
@@ -108,7 +108,7 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, re
         page["A10"] = "a" * 2_000
 
     await sign_in(clerk, UNIT)
-    preview = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
+    preview = await looked_at(clerk, await download_and_fill_list(clerk, wrong), "submission_letter")
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", preview.text), cell
     again = await clerk.post("/proposals/list", data=preview.form("propose").untouched)
@@ -123,8 +123,8 @@ async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, recorded
 
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
-    preview = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
-    files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
+    preview = await looked_at(clerk, await download_and_fill_list(clerk, forty), *papers, "initiative_recognition")
+    files = {"paper:proposal_list": ("danh-sach.xlsx", await download_and_fill_list(clerk, another), XLSX)}
     data = without_papers(preview.form("propose").untouched)
     answer = await clerk.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)

@@ -34,12 +34,12 @@ def on(day, hour=9):
     return datetime(YEAR, 3, day, hour, tzinfo=HANOI)
 
 
-def record(there, case, request, at, *, facts=(), **changes):
+def record(registrar, case, request, at, *, facts=(), **changes):
     """Record a request at a given time, with further audit facts and changes to the case."""
-    act = replace(there.act(request.actor, request.reason_given), at=at)
-    step = request.validate_and_apply(case, act, there.rulebook)
+    act = replace(registrar.act(request.actor, request.reason_given), at=at)
+    step = request.validate_and_apply(case, act, registrar.rulebook)
     entry = replace(step.entry, facts=step.entry.facts | dict(facts))
-    return there.record_and_reload(replace(step, state=replace(step.state, **changes), entry=entry))
+    return registrar.record_and_reload(replace(step, state=replace(step.state, **changes), entry=entry))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -47,27 +47,27 @@ def exceptions(populated):
     record_exceptions(populated, populated.database.records.get_round("2023.vhxh"))
 
 
-def record_exceptions(there, round_):
+def record_exceptions(registrar, round_):
     """Bring four dossiers to appraisal, due on 10 March at 17:00, and let each go its own way."""
-    office, cases = there.actor("so-noi-vu"), {}
+    office, cases = registrar.actor("so-noi-vu"), {}
     for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
-        case = there.proposed(round_, unit, FLAG)
-        case = there.process(case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
+        case = registrar.proposed(round_, unit, FLAG)
+        case = registrar.process(case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
         late = replace(case, lateness=Lateness(on(1), on(2)))
         changes = {"due_at": on(10, 17)} | ({} if unit == OVERDUE else {"lateness": None})
-        cases[unit] = record(there, late, WaiveLateness(there.actor("chu-tich"), "Bão lũ"), on(2), **changes)
-    refused = record(there, cases[UNDONE], Refuse(office, "Thiếu số liệu"), on(3))
-    restored = record(there, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), on(4))
+        cases[unit] = record(registrar, late, WaiveLateness(registrar.actor("chu-tich"), "Bão lũ"), on(2), **changes)
+    refused = record(registrar, cases[UNDONE], Refuse(office, "Thiếu số liệu"), on(3))
+    restored = record(registrar, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), on(4))
     unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky", "own_unit": "Sở Giáo dục"}
-    passed = record(there, restored, PassAppraisal(office, "Đã xem bản giấy"), on(5), facts=unproven)
-    restored = record(there, passed, TakeBack(office, "", restored), on(6))
-    record(there, restored, PassAppraisal(office), on(13), facts={"verdict": "eligible"})
-    record(there, cases[IN_TIME], PassAppraisal(office), on(10, 16))
-    record(there, cases[AFTER_HOURS], PassAppraisal(office), on(10, 18))
+    passed = record(registrar, restored, PassAppraisal(office, "Đã xem bản giấy"), on(5), facts=unproven)
+    restored = record(registrar, passed, TakeBack(office, "", restored), on(6))
+    record(registrar, restored, PassAppraisal(office), on(13), facts={"verdict": "eligible"})
+    record(registrar, cases[IN_TIME], PassAppraisal(office), on(10, 16))
+    record(registrar, cases[AFTER_HOURS], PassAppraisal(office), on(10, 18))
 
 
-def list_late(there, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
-    found = find_procedure_departures(there.database, ExceptionFilter(year, now, visibility, unit_id))
+def list_late(registrar, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
+    found = find_procedure_departures(registrar.database, ExceptionFilter(year, now, visibility, unit_id))
     return found.load_page(ExceptionKind.LATE, limit=500).items
 
 
@@ -87,9 +87,9 @@ def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated
 @needs_postgresql
 def test_postgresql_finds_the_same(postgres_url, tmp_path):
     with open_test_database(tmp_path, postgres_url) as database:
-        there = Registrar.begin(database)
-        record_exceptions(there, there.round("vhxh", 2023, "truong-khoi"))
-        late = list_late(there, on(20), visibility=Visibility(everything=False, province_ids=("bac-kan",)))
+        registrar = Registrar.begin(database)
+        record_exceptions(registrar, registrar.round("vhxh", 2023, "truong-khoi"))
+        late = list_late(registrar, on(20), visibility=Visibility(everything=False, province_ids=("bac-kan",)))
         assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
         found = find_procedure_departures(database, ExceptionFilter(YEAR, on(20), EVERYTHING))
         acts = [(one.kind, bool(one.undone_by)) for one in found.load_page(None).items if one.entry]
@@ -107,13 +107,15 @@ def test_a_late_dossier_names_who_accepted_it(populated):
     assert (one.at, one.due_at, one.by, one.reason) == (on(2), on(1), populated.actor("chu-tich").name, "Bão lũ")
 
 
-def test_a_decision_that_was_signed_late_is_listed(there):
-    draft = there.database.records.get_decision("d-1")
-    there.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
-    signed_at = there.signed(draft).signed_at
+def test_a_decision_that_was_signed_late_is_listed(registrar):
+    draft = registrar.database.records.get_decision("d-1")
+    registrar.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
+    signed_at = registrar.signed(draft).signed_at
     year = draft.due_at.astimezone(HANOI).year
     (one,) = (
-        one for one in list_late(there, there.now, year=year) if (one.chain, one.stage) == (draft.chain, draft.stage)
+        one
+        for one in list_late(registrar, registrar.now, year=year)
+        if (one.chain, one.stage) == (draft.chain, draft.stage)
     )
     assert (one.due_at, one.ended_on) == (draft.due_at, signed_at.astimezone(HANOI).date())
 
@@ -143,17 +145,17 @@ def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(pop
     assert len(for_all) == len(for_one)
 
 
-def test_more_cases_cost_no_more_queries(there):
+def test_more_cases_cost_no_more_queries(registrar):
     filters = ExceptionFilter(2023, on(20), EVERYTHING)
 
     def count_queries():
-        with sent_to(there.database.engine) as sent:
-            find_procedure_departures(there.database, filters)
+        with sent_to(registrar.database.engine) as sent:
+            find_procedure_departures(registrar.database, filters)
         return len(sent)
 
     count_queries()  # fills the cache of rulebooks
     before = count_queries()
-    record_exceptions(there, there.database.records.get_round("2023.vhxh"))
+    record_exceptions(registrar, registrar.database.records.get_round("2023.vhxh"))
     assert count_queries() == before
 
 
@@ -261,12 +263,14 @@ async def test_the_auditors_home_leads_to_the_exceptions(visitor):
         ("office:higher_decision:refused", "awarded", {}, {"on_paper", "corrected"}),
     ],
 )
-def test_an_act_is_listed_under_the_kinds_that_it_declares(there, tag, stage, facts, kinds):
-    case = there.proposed(there.database.records.get_round("2023.vhxh"), UNDONE, FLAG)
-    request = Withdraw(there.actor(UNDONE), "Rút")
-    step = request.validate_and_apply(case, replace(there.act(request.actor, "Rút"), at=on(1)), there.rulebook)
-    there.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
-    found = find_procedure_departures(there.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+def test_an_act_is_listed_under_the_kinds_that_it_declares(registrar, tag, stage, facts, kinds):
+    case = registrar.proposed(registrar.database.records.get_round("2023.vhxh"), UNDONE, FLAG)
+    request = Withdraw(registrar.actor(UNDONE), "Rút")
+    step = request.validate_and_apply(case, replace(registrar.act(request.actor, "Rút"), at=on(1)), registrar.rulebook)
+    registrar.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
+    found = (
+        find_procedure_departures(registrar.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+    )
     listed = [one for one in found if one.entry]
     assert {one.kind for one in listed} == kinds
     assert all(one.details == facts and one.name == case.honoured_name for one in listed)

@@ -92,9 +92,9 @@ async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
     assert "Bác sĩ Lan" in table.text
 
 
-async def test_honours_stay_listed_after_a_merger(there, tmp_path):
-    today, body = datetime.now(HANOI).date(), there.actor("so-noi-vu")
-    with Transactions(there.database.engine).open_write_session() as session:
+async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
+    today, body = datetime.now(HANOI).date(), registrar.actor("so-noi-vu")
+    with Transactions(registrar.database.engine).open_write_session() as session:
         session.add(
             SubjectRow(
                 id=PERSON, kind=SubjectKind.INDIVIDUAL, name="Bác sĩ Lan", unit_id=UNIT, standing_body_id="so-noi-vu"
@@ -103,10 +103,10 @@ async def test_honours_stay_listed_after_a_merger(there, tmp_path):
     before = (UNIT, Honour(MERIT, YEAR - 5, decided_on=today - timedelta(days=1)))
     after = (UNIT, Honour(MERIT, YEAR - 4, decided_on=today))
     for number, (subject, fact) in enumerate((*FACTS, before, after)):
-        records, name = there.database.subject_records, f"past-{number}"
-        records.declare(subject, name, fact, None, body, f"d-{name}", there.now)
-        records.confirm(subject, name, body, f"c-{name}", there.now)
-    async with visit(await build_app(there.database, tmp_path)) as client:
+        records, name = registrar.database.subject_records, f"past-{number}"
+        records.declare(subject, name, fact, None, body, f"d-{name}", registrar.now)
+        records.confirm(subject, name, body, f"c-{name}", registrar.now)
+    async with visit(await build_app(registrar.database, tmp_path)) as client:
         office, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
         due = await office.read_list("/prospects", unit_id=UNIT)
         await office.do(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})

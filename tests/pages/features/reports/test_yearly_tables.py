@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.calendar import HANOI
 from suyton.domain.yearly_table import Length, classify_movement_length
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
@@ -75,5 +75,5 @@ async def test_a_unit_has_no_table_of_the_province(visitor):
 
 @pytest.mark.parametrize("code", load_yearly_report_layouts())
 def test_every_award_of_a_table_is_one_of_the_rules(code):
-    known = {award.id for pack in rule_packs().packs() for award in pack.awards}
+    known = {award.id for pack in load_rule_packs().packs() for award in pack.awards}
     assert {one for column in load_yearly_report_layouts()[code].columns for one in column.award_id} <= known

@@ -25,8 +25,8 @@ from suyton.ports import MailUnavailable, Notice
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.test_own_rules import DAY, set_by
-from tests.factories.databases import settle
-from tests.fixtures.province import rule_packs
+from tests.factories.databases import set_up_province
+from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from worker import build_worker
 from workflows.features.email import EmailWorkflow
@@ -69,9 +69,9 @@ class Received:
 
 
 @pytest.fixture
-def settled(sqlite_database: Database) -> Database:
+def demo_database(sqlite_database: Database) -> Database:
     """The demonstration province."""
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     return sqlite_database
 
 
@@ -99,14 +99,14 @@ def waits_for(database: Database, login: str, address: str) -> None:
     database.cases.notify(notice)
 
 
-async def test_each_person_gets_one_email_a_morning(dev_server, settled, mailbox, received):
-    waits_for(settled, UNIT, "lan@example.vn")
-    waits_for(settled, "so-y-te", "gone@example.vn")
-    settled.letters.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
-    set_by(settled, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
+async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, mailbox, received):
+    waits_for(demo_database, UNIT, "lan@example.vn")
+    waits_for(demo_database, "so-y-te", "gone@example.vn")
+    demo_database.letters.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
+    set_by(demo_database, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
     client: Client = dev_server.client
-    post = SmtpMailer(settled, PUBLIC, mailbox)
-    async with build_worker(client, settled, plain_paperwork(), post, task_queue="letters"):
+    post = SmtpMailer(demo_database, PUBLIC, mailbox)
+    async with build_worker(client, demo_database, plain_paperwork(), post, task_queue="letters"):
         for morning, sent in (("first", 1), ("again", 0)):
             run = client.execute_workflow(EmailWorkflow.run, id=morning, task_queue="letters")
             assert await run == sent
@@ -116,77 +116,79 @@ async def test_each_person_gets_one_email_a_morning(dev_server, settled, mailbox
     assert "Ban Dân tộc đã rút đề nghị" in text
     assert "bí mật" not in text, "what people wrote stays inside"
     assert f"{PUBLIC}/tasks" in text
-    (refused,) = settled.letters.list_sent_emails("so-y-te")
+    (refused,) = demo_database.letters.list_sent_emails("so-y-te")
     assert refused.refusal.startswith("550")
 
 
-async def test_emails_wait_while_the_mail_server_is_unavailable(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
-    unavailable = SmtpMailer(settled, PUBLIC, SmtpServer("smtp://127.0.0.1:1", "x@example.vn"))
+async def test_emails_wait_while_the_mail_server_is_unavailable(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
+    unavailable = SmtpMailer(demo_database, PUBLIC, SmtpServer("smtp://127.0.0.1:1", "x@example.vn"))
     today = date(2026, 3, 5)
     with pytest.raises(MailUnavailable):
         await asyncio.to_thread(unavailable.deliver, today)
-    assert settled.letters.list_sent_emails(UNIT) == ()
-    without_server = SmtpMailer(settled, PUBLIC)
+    assert demo_database.letters.list_sent_emails(UNIT) == ()
+    without_server = SmtpMailer(demo_database, PUBLIC)
     assert without_server.deliver(today) == 1, "without a server it is only shown"
     assert without_server.deliver(today + timedelta(days=1)) == 0, "no news, no letter"
 
 
-async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_off(settled):
-    settled.rulebooks.save_rulebooks(rule_packs().packs(), LONG_AGO)
-    waits_for(settled, UNIT, "lan@example.vn")
+async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_off(demo_database):
+    demo_database.rulebooks.save_rulebooks(load_rule_packs().packs(), LONG_AGO)
+    waits_for(demo_database, UNIT, "lan@example.vn")
     at_once = EmailPreferences(
         UNIT, "lan@example.vn", "vi", LONG_AGO, EmailFrequency.NEVER, EmailFrequency.MORNING, EmailFrequency.AT_ONCE
     )
-    settled.letters.save_preferences(at_once)
+    demo_database.letters.save_preferences(at_once)
     step = samples.at_stage(NominationStage.RETURNED, UNIT)
     due = datetime.now(UTC) + timedelta(days=1)
     returned = replace(step.state, due_at=due)
-    settled.cases.record_nomination(replace(step, state=returned))
-    post, thursday, holiday = SmtpMailer(settled), date(2026, 4, 23), date(2026, 4, 30)
+    demo_database.cases.record_nomination(replace(step, state=returned))
+    post, thursday, holiday = SmtpMailer(demo_database), date(2026, 4, 23), date(2026, 4, 30)
     assert (post.hurry(holiday), post.deliver(holiday)) == (0, 0), "30 April is a holiday"
     assert (post.hurry(thursday), post.hurry(thursday)) == (1, 0), "told once"
-    (news,) = settled.letters.list_sent_emails(UNIT)
+    (news,) = demo_database.letters.list_sent_emails(UNIT)
     assert "đã rút đề nghị" in news.text
     assert "Đang chờ xử lý" not in news.text
     assert (post.deliver(thursday), post.deliver(thursday)) == (1, 0)
-    morning, _ = settled.letters.list_sent_emails(UNIT)
+    morning, _ = demo_database.letters.list_sent_emails(UNIT)
     assert morning.subject == "Suy Tôn: 1 việc đang chờ xử lý"
     assert "đã rút đề nghị" not in morning.text
     assert post.deliver(thursday + timedelta(days=1)) == 1, "what waits is told every morning"
 
 
-def test_an_email_counts_all_the_news_that_it_does_not_name(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
+def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
     now = datetime.now(UTC)
-    (notice,) = settled.records.list_notices(settled.accounts.get_actor(UNIT), now).items
+    (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), now).items
     for number in range(79):
-        settled.cases.notify(replace(notice, key=f"n-{number}"))
-    assert SmtpMailer(settled).deliver(date(2026, 4, 23)) == 1
-    (message,) = settled.letters.list_sent_emails(UNIT)
+        demo_database.cases.notify(replace(notice, key=f"n-{number}"))
+    assert SmtpMailer(demo_database).deliver(date(2026, 4, 23)) == 1
+    (message,) = demo_database.letters.list_sent_emails(UNIT)
     assert " 60 " in message.text, "twenty are named"
 
 
-def test_what_happens_a_second_time_is_emailed_a_second_time(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
-    post, thursday = SmtpMailer(settled), date(2026, 4, 23)
+def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
+    post, thursday = SmtpMailer(demo_database), date(2026, 4, 23)
     assert post.deliver(thursday) == 1
-    (notice,) = settled.records.list_notices(settled.accounts.get_actor(UNIT), datetime.now(UTC)).items
-    settled.cases.notify(replace(notice, key="again"))
+    (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
+    demo_database.cases.notify(replace(notice, key="again"))
     assert [post.deliver(thursday + timedelta(days=days)) for days in (1, 2)] == [1, 0]
-    assert settled.letters.list_sent_emails(UNIT)[0].text.count("đã rút đề nghị") == 1
+    assert demo_database.letters.list_sent_emails(UNIT)[0].text.count("đã rút đề nghị") == 1
 
 
-def test_nobody_is_written_to_after_their_last_day(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
+def test_nobody_is_written_to_after_their_last_day(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
     then = datetime.now(UTC) - timedelta(days=3)
-    leaving = DismissPerson(settled.accounts.get_actor("quan-tri"), "Nghỉ hưu", then.astimezone(HANOI).date())
-    settled.people.apply_request(settled.people.get_person(UNIT), leaving, "k", then, rule_packs().packs()[-1])
-    assert settled.people.get_person(UNIT).closes_at < datetime.now(UTC)
-    assert settled.letters.list_preferences_by_frequency(EmailFrequency.MORNING) == ()
+    leaving = DismissPerson(demo_database.accounts.get_actor("quan-tri"), "Nghỉ hưu", then.astimezone(HANOI).date())
+    demo_database.people.apply_request(
+        demo_database.people.get_person(UNIT), leaving, "k", then, load_rule_packs().packs()[-1]
+    )
+    assert demo_database.people.get_person(UNIT).closes_at < datetime.now(UTC)
+    assert demo_database.letters.list_preferences_by_frequency(EmailFrequency.MORNING) == ()
 
 
-def test_one_persons_bad_address_blocks_nobody_elses_email(settled, mailbox, received):
+def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbox, received):
     addresses = {
         "ban-dan-toc": "full@example.vn",
         "bao-hiem": "nguyễn.lan@example.vn",
@@ -194,27 +196,27 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(settled, mailbox, rec
         "so-y-te": "lan@example.vn",
     }
     for login, address in addresses.items():
-        waits_for(settled, login, address)
-    assert SmtpMailer(settled, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
+        waits_for(demo_database, login, address)
+    assert SmtpMailer(demo_database, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
     assert [one["To"] for one in received.letters] == ["lan@example.vn"]
-    refusals = [settled.letters.list_sent_emails(one)[0].refusal for one in addresses]
+    refusals = [demo_database.letters.list_sent_emails(one)[0].refusal for one in addresses]
     assert [one[:3] for one in refusals] == ["552", "553", "553", ""]
 
 
-def test_an_email_that_was_deferred_is_tried_again_the_same_day(settled, mailbox, received):
-    waits_for(settled, UNIT, "grey@example.vn")
-    post, today = SmtpMailer(settled, PUBLIC, mailbox), date(2026, 3, 5)
+def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, mailbox, received):
+    waits_for(demo_database, UNIT, "grey@example.vn")
+    post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
-    (message,) = settled.letters.list_sent_emails(UNIT)
+    (message,) = demo_database.letters.list_sent_emails(UNIT)
     assert (message.refusal, received.letters) == ("450 4.2.0 greylisted", [])
     assert (post.hurry(today), post.hurry(today)) == (1, 0)
-    (message,) = settled.letters.list_sent_emails(UNIT)
+    (message,) = demo_database.letters.list_sent_emails(UNIT)
     assert (message.refusal, len(received.letters)) == ("", 1)
 
 
-def test_what_was_deferred_all_day_is_included_in_the_next_email(settled, mailbox, received):
-    waits_for(settled, UNIT, "grey@example.vn")
-    post, today = SmtpMailer(settled, PUBLIC, mailbox), date(2026, 3, 5)
+def test_what_was_deferred_all_day_is_included_in_the_next_email(demo_database, mailbox, received):
+    waits_for(demo_database, UNIT, "grey@example.vn")
+    post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
     assert post.deliver(today + timedelta(days=1)) == 1
     assert "đã rút đề nghị" in received.letters[0].get_content()
@@ -235,36 +237,36 @@ def await_dossier(database, case, since):
         replace_tasks(session, task.subject, [task])
 
 
-def test_a_task_that_recurs_the_same_day_gets_an_email_of_its_own(settled, mailbox, received):
-    wants_tasks_at_once(settled)
-    post = SmtpMailer(settled, PUBLIC, mailbox)
+def test_a_task_that_recurs_the_same_day_gets_an_email_of_its_own(demo_database, mailbox, received):
+    wants_tasks_at_once(demo_database)
+    post = SmtpMailer(demo_database, PUBLIC, mailbox)
     for hours in (2, 1):
-        await_dossier(settled, "a", datetime.now(UTC) - timedelta(hours=hours))
+        await_dossier(demo_database, "a", datetime.now(UTC) - timedelta(hours=hours))
         assert (post.hurry(THURSDAY), post.hurry(THURSDAY)) == (1, 0)
     assert len({one["Message-ID"] for one in received.letters}) == 2
 
 
-def test_more_tasks_than_an_email_names_are_reported_once(settled):
-    wants_tasks_at_once(settled)
+def test_more_tasks_than_an_email_names_are_reported_once(demo_database):
+    wants_tasks_at_once(demo_database)
     for number in range(37):
-        await_dossier(settled, f"case-{number}", datetime.now(UTC))
-    post = SmtpMailer(settled)
+        await_dossier(demo_database, f"case-{number}", datetime.now(UTC))
+    post = SmtpMailer(demo_database)
     assert (post.hurry(THURSDAY), post.hurry(THURSDAY)) == (1, 0)
-    assert " 17 " in settled.letters.list_sent_emails(UNIT)[0].text
+    assert " 17 " in demo_database.letters.list_sent_emails(UNIT)[0].text
 
 
-def test_what_an_older_version_has_reported_is_not_reported_again(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
-    post = SmtpMailer(settled)
+def test_what_an_older_version_has_reported_is_not_reported_again(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
+    post = SmtpMailer(demo_database)
     assert post.deliver(THURSDAY) == 1
-    settled.letters.record_sent_email(replace(settled.letters.list_sent_emails(UNIT)[0], reported=None))
+    demo_database.letters.record_sent_email(replace(demo_database.letters.list_sent_emails(UNIT)[0], reported=None))
     assert post.deliver(THURSDAY + timedelta(days=1)) == 0
 
 
-def test_email_follows_the_working_days_that_the_province_has_set(settled):
-    waits_for(settled, UNIT, "lan@example.vn")
+def test_email_follows_the_working_days_that_the_province_has_set(demo_database):
+    waits_for(demo_database, UNIT, "lan@example.vn")
     friday, saturday = date(2027, 6, 11), date(2027, 6, 12)
     for day in (friday, saturday):
-        set_by(settled, replace(DAY, day=day, is_worked=day == saturday), str(day))
-    post = SmtpMailer(settled)
+        set_by(demo_database, replace(DAY, day=day, is_worked=day == saturday), str(day))
+    post = SmtpMailer(demo_database)
     assert (post.deliver(friday), post.deliver(saturday)) == (0, 1)

@@ -20,8 +20,8 @@ from suyton.adapters.temporal.connection import connect
 from suyton.domain.email_preferences import EmailFrequency
 from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
-from tests.factories.databases import settle
-from tests.fixtures.service import NO_SERVER, settings_for
+from tests.factories.databases import set_up_province
+from tests.fixtures.service import NO_SERVER, build_test_settings
 from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
 
 TODAY = date(2026, 3, 5)
@@ -29,7 +29,7 @@ TODAY = date(2026, 3, 5)
 
 @pytest.fixture
 def database(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     waits_for(sqlite_database, UNIT, "lan@example.vn")
     return sqlite_database
 
@@ -74,7 +74,7 @@ def build_mailer(database, url, ca_file=None):
 
 
 async def list_mail_troubles(database, tmp_path):
-    health = ServiceHealth(settings_for(tmp_path), database, await connect(NO_SERVER, lazy=True))
+    health = ServiceHealth(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     return {one.code: one.named for one in health.check_mail()}
 
 
@@ -118,7 +118,7 @@ async def test_the_status_names_a_relay_that_refuses_everybody_but_no_address(sq
     assert await list_mail_troubles(sqlite_database, tmp_path) == {"mail_refused": ("550 … User unknown",)}
     record("")
     assert await list_mail_troubles(sqlite_database, tmp_path) == {}
-    settings = replace(settings_for(tmp_path), smtp_url="smtp://localhost:25")
+    settings = replace(build_test_settings(tmp_path), smtp_url="smtp://localhost:25")
     health = ServiceHealth(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
     assert health.count_recent_emails() == {"accepted": 1, "refused": REFUSALS_IN_A_ROW}
 

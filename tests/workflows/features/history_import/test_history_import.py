@@ -14,13 +14,13 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.demo.earlier_years import invent_history
 from suyton.domain.features.history_import import plan as history_plan
 from suyton.domain.procedure import Act
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.province import actor, province_file
 from tests.support.invariants import list_violations
 from tests.support.papers.plain_papers import plain_paperwork
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base import options
 
@@ -50,7 +50,7 @@ def count_rows(database, row, *conditions):
 
 async def test_another_worker_finishes_an_import_and_its_undo(dev_server, sqlite_database, monkeypatch):
     database, store, client, queue = sqlite_database, HeldFiles(), dev_server.client, "history-restart"
-    settle(database)
+    set_up_province(database)
     facts, imports = start_import(database, store, "h-restart"), database.history_imports
     monkeypatch.setattr("api.features.history_import.starter.TASK_QUEUE", queue)
     monkeypatch.setattr(options, "HISTORY_BATCHES_PER_RUN", 3)
@@ -67,7 +67,7 @@ async def test_another_worker_finishes_an_import_and_its_undo(dev_server, sqlite
         patch.setattr(imports, "import_batch", lose_answers_from_second_batch)
         async with build_worker(client, database, plain_paperwork(store), task_queue=queue, cached_cases=0):
             await starter.run_once()
-            await until(stopped.is_set)
+            await wait_until(stopped.is_set)
     assert imports.get_progress("h-restart").next_batch == 2
 
     async with build_worker(client, database, plain_paperwork(store), task_queue=queue):
@@ -87,7 +87,7 @@ async def test_another_worker_finishes_an_import_and_its_undo(dev_server, sqlite
 
 def test_an_import_is_undone_halfway_and_late_batches_write_nothing(database):
     store, imports = HeldFiles(), database.history_imports
-    settle(database)
+    set_up_province(database)
     start_import(database, store, "h-1")
     assert [imports.import_batch("h-1", number, store) for number in (0, 0, 4, 1)] == [1, 1, 1, 2]
     imports.start_undo("h-1", "Gửi nhầm", actor("so-noi-vu"), "undo", datetime.now(UTC))

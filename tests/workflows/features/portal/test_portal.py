@@ -11,7 +11,7 @@ from temporalio.client import (
 from tests.adapters.persistence import samples
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.servers.small_portal import PlainPortal
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.features.portal import PortalWorkflow
 
@@ -26,7 +26,7 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         before = (await schedule.describe()).info.num_actions
         # The schedule may not have heard yet that the last run ended: this one waits for that.
         await schedule.trigger(overlap=ScheduleOverlapPolicy.BUFFER_ONE)
-        begun = await until(schedule.describe, lambda now: now.info.num_actions > before)
+        begun = await wait_until(schedule.describe, lambda now: now.info.num_actions > before)
         run = begun.info.recent_actions[-1].action
         assert isinstance(run, ScheduleActionExecutionStartWorkflow)
         handle = client.get_workflow_handle(run.workflow_id, run_id=run.first_execution_run_id, result_type=int)

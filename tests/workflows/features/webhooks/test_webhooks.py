@@ -25,20 +25,20 @@ from suyton.domain.authority import Role
 from suyton.domain.features.webhooks.model import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
 from tests.adapters.persistence import samples
-from tests.factories.databases import settle
+from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.browser import served
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.servers.receiver import Receiver
-from tests.support.waiting import until
+from tests.support.waiting import wait_until
 from tests.workflows.features.history_import.test_history_import import start_import
 from worker import build_worker
 from workflows.features.webhooks import SubscriptionWorkflow
 
 CLOSING = Secrets(PayloadKeys({"k1": b"1" * 32}))
-ADMINISTRATOR = samples.someone("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+ADMINISTRATOR = samples.build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 
 
 @dataclass
@@ -52,13 +52,13 @@ class Subscribed:
 
     def do(self, request: OnSubscription) -> None:
         """What the administrator does."""
-        rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
+        rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
         self.database.subscriptions.apply_request(self.case, request, uuid4().hex, now, rulebook)
 
     async def refused(self) -> Unsent:
         """The first event that its receiver has not taken."""
         unsent = partial(self.database.subscriptions.list_undelivered_events, self.case.id)
-        return await until(lambda: next((one for one in unsent().items if one.answer), None))
+        return await wait_until(lambda: next((one for one in unsent().items if one.answer), None))
 
     @property
     def now(self) -> Subscription:
@@ -75,7 +75,7 @@ def happens(database: Database, unit_id: str) -> str:
 
 @pytest.fixture
 async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
     sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
     worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
@@ -171,9 +171,9 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
 
 
 async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     subscription_store, receiver = sqlite_database.subscriptions, Receiver()
-    rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
+    rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
     async with served(receiver.app) as url:
         request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
         request = add_new_webhook_key_pair(request, CLOSING)
@@ -233,13 +233,13 @@ async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     ],
 )
 async def test_an_import_is_announced_for_each_record_only_on_request(sqlite_database, types, expected):
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     subscription_store, receiver, store = sqlite_database.subscriptions, Receiver(), HeldFiles()
     now = datetime.now(UTC)
     async with served(receiver.app) as url:
         request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), CLOSING)
         case = request.build_subscription("s-imports", "bac-kan", now)
-        subscription_store.apply_request(case, request, "subscribe", now, rule_packs().packs()[-1])
+        subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
         receiver.learn(subscription_store.get_subscription(case.id))
         start_import(sqlite_database, store, "h-1")
         finish_running_imports(sqlite_database, store)
