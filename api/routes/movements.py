@@ -17,7 +17,7 @@ router = APIRouter(prefix="/movements", tags=["movements"], route_class=JsonRout
 
 
 @router.get("", summary="The movements", responses=describe_list(examples.MOVEMENT))
-def list_movements(caller: SignedIn, container: AppContainer, page: OptionalPage, on: AsOf = None) -> Listed[Movement]:
+def list_movements(caller: SignedIn, container: AppContainer, on: AsOf, page: OptionalPage) -> Listed[Movement]:
     """List all movements, latest end date first."""
     return cut_page(container.database.movements.list_movements(on), page)
 

@@ -6,7 +6,7 @@ from api.routes import events
 from api.routes.routers import ROUTES
 from api.web.routing import JsonRoute
 from api.web.unknown_params import NOT_FILTERS
-from tests.api.callers import API, code
+from tests.api.callers import API, read_problem
 
 IGNORED = "X-Ignored-Parameters"
 
@@ -38,7 +38,7 @@ IGNORED = "X-Ignored-Parameters"
 )
 async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_advice(unit, path, advice):
     answer = await unit.client.get(API + path, headers=unit.headers | {"Accept-Language": "en"})
-    assert code(answer) == (422, "parameter_unknown")
+    assert read_problem(answer) == (422, "parameter_unknown")
     assert advice in answer.json()["detail"]
 
 
