@@ -1,7 +1,8 @@
 """Programs that import the released Python interface keep working.
 
-``python-2.txt`` (f2746246), ``-3`` (a04f0b00) and ``-4`` (c43c46d5) list its names by module, and ``parameters-3.txt``
-and ``-4`` their parameters. ``python_interface.py`` prints both kinds of file. Never change or remove a line.
+``python-2.txt`` (f2746246), ``-3`` (a04f0b00), ``-4`` (c43c46d5) and ``-5`` (bf03d0b9) list its names by module, and
+``parameters-3.txt`` to ``-5`` their parameters. ``python_interface.py`` prints both kinds of file. Never change or remove
+a line.
 """
 
 import re

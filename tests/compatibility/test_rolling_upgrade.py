@@ -1,4 +1,4 @@
-"""The rollout of docs/upgrading.md, from the real code of releases f2746246, a04f0b00 and c43c46d5 on PostgreSQL.
+"""The rollout of docs/upgrading.md, from the real code of each release since f2746246, on PostgreSQL.
 
 In every run f2746246 installs the province, and its demo plays the users over HTTP.
 """
@@ -25,6 +25,7 @@ from suyton.process import find_free_port
 from suyton.version import VERSION
 from tests.adapters.persistence.plain_sql import read_column
 from tests.compatibility.released_code import (
+    FIFTH_RELEASE,
     FOURTH_RELEASE,
     SECOND_RELEASE,
     THIRD_RELEASE,
@@ -126,8 +127,9 @@ def list_tables_with_stale_rows(database_url):
         (SECOND_RELEASE, None, "2026-10.5"),
         (THIRD_RELEASE, "1.1.0", "2026-10.6"),
         (FOURTH_RELEASE, "1.2.0", "2026-10.7"),
+        (FIFTH_RELEASE, "1.3.0", "2026-10.7"),
     ],
-    ids=[SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE],
+    ids=[SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, FIFTH_RELEASE],
 )
 def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
     commit, reported_version, pack_id, postgres_server, tmp_path
@@ -135,6 +137,8 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
     environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {SECOND_RELEASE, commit}}
     released, users = environs[commit], environs[SECOND_RELEASE]
     is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
+    # Until the version is raised, the last release marks its rows as today's code does.
+    stale_after_old_writes = [] if reported_version == VERSION else ["nominations", "rounds", "sittings", "decisions"]
     temporal_port, api_port = find_free_port(), find_free_port()
     url = f"http://127.0.0.1:{api_port}"
     with new_postgres_database(postgres_server) as database_url:
@@ -166,7 +170,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
                 run_command(service, "migrate")
                 assert list_tables_with_stale_rows(database_url) == []
                 play("move_every_case")  # the old API and the old worker, on the new schema
-                assert list_tables_with_stale_rows(database_url) == ["nominations", "rounds", "sittings", "decisions"]
+                assert list_tables_with_stale_rows(database_url) == stale_after_old_writes
                 replace_process(service, "worker")
                 wait_for_second_worker(service)
                 play("move_every_case")  # the old API and the new worker
