@@ -1,0 +1,66 @@
+"""The product uses the current names. A released name is an alias for other programs, under a comment that says so."""
+
+import ast
+import re
+from collections.abc import Iterator
+
+from tests.architecture.source import PRODUCT, Source, sources
+
+HEADING = re.compile(r"^\s*# The released names?\.$", re.M)
+WITH_ALIASES = [source for source in sources(*PRODUCT) if HEADING.search(source.text)]
+OWNER_VARIABLES = {"SqlCaseRepository": "cases"}
+"""The usual variable for an instance, where that is not the class's name in lower case."""
+
+
+def get_defined_name(node: ast.AST) -> str | None:
+    match node:
+        case ast.Assign(targets=[ast.Name(id=name)]) | ast.AnnAssign(target=ast.Name(id=name)):
+            return name
+        case ast.FunctionDef(name=name) | ast.AsyncFunctionDef(name=name) | ast.ClassDef(name=name):
+            return name
+    return None
+
+
+def list_aliases(source: Source) -> Iterator[tuple[ast.ClassDef | None, ast.stmt]]:
+    """Yield the class, if any, and the statement of each definition between the heading and the end of its scope."""
+    lines = source.text.splitlines()
+    for scope in (source.tree, *(one for one in source.tree.body if isinstance(one, ast.ClassDef))):
+        end, is_below_heading = getattr(scope, "lineno", 0), False
+        for statement in scope.body:
+            is_below_heading |= any(map(HEADING.match, lines[end : statement.lineno]))
+            end = statement.end_lineno
+            if is_below_heading:
+                yield (None if scope is source.tree else scope), statement
+
+
+def test_the_product_uses_no_released_name_of_a_class_or_function():
+    released = {get_defined_name(one) for source in WITH_ALIASES for owner, one in list_aliases(source) if not owner}
+    assert {"BodyAct", "RegisterActivities", "acts_of"} <= released
+    used = []
+    for source in sources(*PRODUCT):
+        for node in source.walk():
+            match node:
+                case ast.alias(name=name) | ast.Attribute(attr=name) if name in released:
+                    used.append(f"{source.place(node)} {name}")
+                case ast.Name(id=name, ctx=ast.Load()) if name in released and source in WITH_ALIASES:
+                    used.append(f"{source.place(node)} {name}")
+    assert used == []
+
+
+def test_the_product_uses_no_released_name_of_a_member():
+    """A name that another class has too, such as `step`, counts only on a variable that is named after its owner."""
+    aliases = {one: owner.name for source in WITH_ALIASES for owner, one in list_aliases(source) if owner}
+    released = {get_defined_name(one) for one in aliases}
+    assert {"call_off_box", "register", "with_content_sum"} <= released
+    classes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
+    current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases}
+    on_owner = {(OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(one)) for one, owner in aliases.items()}
+    used = [
+        f"{source.place(node)} {ast.unparse(node)}"
+        for source in sources(*PRODUCT)
+        for node in source.walk()
+        if isinstance(node, ast.Attribute) and node.attr in released
+        if node.attr not in current
+        or (ast.unparse(node.value).rpartition(".")[2].strip("_").lower(), node.attr) in on_owner
+    ]
+    assert used == []
