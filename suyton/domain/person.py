@@ -20,7 +20,7 @@ from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_lo
 from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
-from suyton.domain.request import Reason, Remark, Request, find_requests
+from suyton.domain.request import Reason, Remark, Request
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Province
 
@@ -438,7 +438,16 @@ class ReadmitPerson(OnPerson):
         return before.stage is PersonStage.GONE
 
 
-REQUESTS = find_requests(globals(), OnPerson, exclude=AdmitPerson)
+REQUESTS: tuple[type[OnPerson], ...] = (
+    Appoint,
+    Relieve,
+    EnterAbsence,
+    EndAbsence,
+    RenewAccess,
+    RenamePerson,
+    DismissPerson,
+    ReadmitPerson,
+)
 
 
 def parse_role_and_scope(text: str) -> Office:

@@ -1,10 +1,12 @@
 """An act is defined once, as a request class. These tests name whatever else it needs."""
 
 import inspect
+import pkgutil
 import re
 from collections.abc import Iterator
 from dataclasses import MISSING, fields, replace
 from functools import cache
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +23,7 @@ from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
 from suyton.domain.nomination.requests import OnNomination
 from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS
 from suyton.domain.procedure import STATE_RESTORING_ACTS
-from suyton.domain.request import Request, get_request_name, map_field_markers, map_input_field_types
+from suyton.domain.request import BaseRequest, Request, get_request_name, map_field_markers, map_input_field_types
 from suyton.wording import LANGUAGES, Wording
 from tests.compatibility.published_names import list_temporal_names, read_snapshot
 from tests.domain import cases
@@ -174,6 +176,38 @@ def fail_if_any(subject: str, missing: list[str]) -> None:
 def test_an_act_has_all_its_parts(kind):
     checks = (check_class, check_procedure, check_wording, check_samples, check_changed_fields)
     fail_if_any(kind.__name__, [line for check in checks for line in check(kind)])
+
+
+REQUEST_TUPLES = {
+    "decision.requests:REQUESTS": None,
+    "features.exemplars.requests:REQUESTS": "OpenExemplar",
+    "features.webhooks.model:REQUESTS": "Subscribe",
+    "movement.movement:REQUESTS": "LaunchMovement",
+    "nomination.requests:REQUESTS": None,
+    "person:REQUESTS": "AdmitPerson",
+    "record.requests:REQUESTS": None,
+    "round.requests:REQUESTS": None,
+    "round.sheets:SHEET_REQUESTS": None,
+    "sitting.requests:REQUESTS": None,
+    "units.own_rule_requests:OWN_RULE_REQUESTS": None,
+    "units.province_settings:REQUESTS": "FoundProvince",
+    "units.requests:REQUESTS": "FoundUnit",
+}
+"""Each tuple of requests in the domain, with the request that it leaves out because that one creates the case."""
+
+
+@pytest.mark.parametrize(("path", "left_out"), REQUEST_TUPLES.items(), ids=REQUEST_TUPLES)
+def test_each_request_class_is_in_its_tuple_once(path, left_out):
+    module_name, tuple_name = f"suyton.domain.{path}".split(":")
+    module = import_module(module_name)
+    parts = pkgutil.iter_modules(getattr(module, "__path__", []), f"{module_name}.")
+    defined = [
+        name
+        for part in (module, *(import_module(one.name) for one in parts))
+        for name, one in inspect.getmembers(part, inspect.isclass)
+        if one.__module__ == part.__name__ and issubclass(one, BaseRequest) and "act" in vars(one) and name != left_out
+    ]
+    assert sorted(one.__name__ for one in getattr(module, tuple_name)) == sorted(defined)
 
 
 def check_signal(row: Any) -> Iterator[str]:

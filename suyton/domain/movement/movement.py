@@ -28,7 +28,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
-from suyton.domain.request import Files, Reason, Request, Text, find_requests
+from suyton.domain.request import Files, Reason, Request, Text
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, AllowanceTerms, check_allowance
 from suyton.domain.rules.rulebook import Rulebook
@@ -369,7 +369,14 @@ class RemoveMovementAllowance(OnMovement):
         return Change(replace(case, allowances=remaining), {"allowance": allowance_id})
 
 
-REQUESTS = find_requests(globals(), OnMovement, exclude=LaunchMovement)
+REQUESTS: tuple[type[OnMovement], ...] = (
+    ReportMovement,
+    JoinMovement,
+    SetLastDay,
+    ReviewMovement,
+    SetMovementAllowance,
+    RemoveMovementAllowance,
+)
 
 
 def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:

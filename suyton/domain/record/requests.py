@@ -6,7 +6,7 @@ from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Procedure
 from suyton.domain.record import fact_acts, linking
 from suyton.domain.record.record import Fact
-from suyton.domain.request import BaseRequest, File, Id, Line, LookedUp, Reason, find_requests
+from suyton.domain.request import BaseRequest, File, Id, Line, LookedUp, Reason
 
 
 class OnRecord(BaseRequest):
@@ -100,4 +100,13 @@ class CloseYear(OnRecord):
     refusals = "wrong_stage fact_invalid"
 
 
-REQUESTS = find_requests(globals(), OnRecord)
+REQUESTS: tuple[type[OnRecord], ...] = (
+    DeclareFact,
+    ConfirmFact,
+    StrikeFact,
+    CarryRecord,
+    JoinRecords,
+    CorrectRecordDetails,
+    PartRecords,
+    CloseYear,
+)

@@ -8,7 +8,7 @@ from typing import Annotated
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, drop_empty_values
-from suyton.domain.request import LookedUp, Remark, find_requests
+from suyton.domain.request import LookedUp, Remark
 from suyton.domain.rules.allowance import Allowance, AllowanceTerms, check_allowance
 from suyton.domain.rules.own import (
     ALLOWANCE_RULE,
@@ -222,4 +222,4 @@ class TakeBackDay(OnOwnRules):
         )
 
 
-OWN_RULE_REQUESTS = find_requests(globals(), OnOwnRules)  # type: ignore[type-abstract]
+OWN_RULE_REQUESTS: tuple[type[OnOwnRules], ...] = (SetRule, SetAllowance, TakeBackRule, SetAward, SetDay, TakeBackDay)

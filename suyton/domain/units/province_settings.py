@@ -20,7 +20,7 @@ from suyton.domain.documents import MEDIA_TYPES, DocumentReference, DraftPaper
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Scopes, drop_empty_values
-from suyton.domain.request import File, LookedUp, Reason, Request, find_requests
+from suyton.domain.request import File, LookedUp, Reason, Request
 from suyton.domain.rules.own import (
     OwnRules,
 )
@@ -450,7 +450,22 @@ def is_passkey_required(actor: Actor, provinces: Iterable[Province], at: datetim
     )
 
 
-REQUESTS = find_requests(globals(), OnCentre, exclude=FoundProvince)
+REQUESTS: tuple[type[OnCentre], ...] = (
+    SeatCouncil,
+    EnterOffice,
+    UseTemplate,
+    DropTemplate,
+    ContinueNumbers,
+    ShareRegister,
+    ChooseSigningMode,
+    DemandKeys,
+    EnterAuthority,
+    FetchRevocations,
+    UsePicture,
+    DropFile,
+    ShiftPrint,
+    HandOver,
+)
 """The acts on an existing province."""
 
 

@@ -4,7 +4,7 @@ from datetime import date
 from typing import Annotated
 
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.request import BaseRequest, Id, Line, Text, Year, find_requests
+from suyton.domain.request import BaseRequest, Id, Line, Text, Year
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs, changes
 
@@ -120,4 +120,4 @@ class RotateBloc(BaseRequest):
     refusals = "wrong_stage leaders_alike own_unit_gains not_a_member member_elsewhere unit_merged unit_dissolved"
 
 
-REQUESTS = find_requests(globals(), OnUnit, exclude=FoundUnit)
+REQUESTS: tuple[type[OnUnit], ...] = (ClassifyUnit, SetUnitParent, RenameUnit, RespellUnit, DissolveUnit, MergeUnit)

@@ -5,18 +5,59 @@ The records clerk numbers the signed decision and puts the office's seal on it (
 30/2020/NĐ-CP).
 """
 
-from suyton.domain.request import find_requests
+from suyton.domain.decision.requests.base import FINAL_CHECK_REFUSALS as FINAL_CHECK_REFUSALS
+from suyton.domain.decision.requests.base import DrawnPaper as DrawnPaper
+from suyton.domain.decision.requests.base import OnDecision as OnDecision
+from suyton.domain.decision.requests.base import build_prize_audit_facts as build_prize_audit_facts
+from suyton.domain.decision.requests.base import mark_issued_and_maybe_published as mark_issued_and_maybe_published
+from suyton.domain.decision.requests.base import with_first_golden_number as with_first_golden_number
+from suyton.domain.decision.requests.changes import PublishDecision as PublishDecision
+from suyton.domain.decision.requests.changes import Reassign as Reassign
+from suyton.domain.decision.requests.changes import SendBack as SendBack
+from suyton.domain.decision.requests.changes import StrikeRecipient as StrikeRecipient
+from suyton.domain.decision.requests.changes import TakeBackDraft as TakeBackDraft
+from suyton.domain.decision.requests.changes import UnpublishDecision as UnpublishDecision
+from suyton.domain.decision.requests.changes import WordMerit as WordMerit
+from suyton.domain.decision.requests.on_paper import PAPER_ORIGINAL_KIND as PAPER_ORIGINAL_KIND
+from suyton.domain.decision.requests.on_paper import AnnulEntry as AnnulEntry
+from suyton.domain.decision.requests.on_paper import CorrectEntry as CorrectEntry
+from suyton.domain.decision.requests.on_paper import DeclineAnnulment as DeclineAnnulment
+from suyton.domain.decision.requests.on_paper import IssueOnPaper as IssueOnPaper
+from suyton.domain.decision.requests.on_paper import OnPaper as OnPaper
+from suyton.domain.decision.requests.on_paper import RequestAnnulment as RequestAnnulment
+from suyton.domain.decision.requests.route import Draft as Draft
+from suyton.domain.decision.requests.route import HandInSigned as HandInSigned
+from suyton.domain.decision.requests.route import Issue as Issue
+from suyton.domain.decision.requests.route import NamedCases as NamedCases
+from suyton.domain.decision.requests.route import Number as Number
+from suyton.domain.decision.requests.route import Prepare as Prepare
+from suyton.domain.decision.requests.route import ReleaseNumber as ReleaseNumber
+from suyton.domain.decision.requests.route import Renumber as Renumber
+from suyton.domain.decision.requests.route import Sign as Sign
+from suyton.domain.decision.requests.route import check_draft_nominations as check_draft_nominations
 
-# isort: off
-# Pages show the acts in this order.
-from suyton.domain.decision.requests.base import *
-from suyton.domain.decision.requests.route import *
-from suyton.domain.decision.requests.on_paper import *
-from suyton.domain.decision.requests.changes import *
-# isort: on
-
-
-REQUESTS = find_requests(globals(), OnDecision)
+REQUESTS: tuple[type[OnDecision], ...] = (
+    Draft,
+    Prepare,
+    Sign,
+    HandInSigned,
+    Number,
+    Renumber,
+    ReleaseNumber,
+    Issue,
+    IssueOnPaper,
+    CorrectEntry,
+    RequestAnnulment,
+    AnnulEntry,
+    DeclineAnnulment,
+    UnpublishDecision,
+    PublishDecision,
+    WordMerit,
+    Reassign,
+    StrikeRecipient,
+    SendBack,
+    TakeBackDraft,
+)
 """All acts that a user can perform on a decision, in display order."""
 
 REQUESTS_AFTER_ISSUE = (

@@ -24,7 +24,7 @@ from suyton.domain.features.exemplars.model import (
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.limits import compute_reminder_time
 from suyton.domain.procedure import Act, Change, Scopes
-from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text, find_requests
+from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
 from suyton.domain.rules.rulebook import Rulebook
 
 MAX_METHOD_DAYS = 3650
@@ -305,4 +305,17 @@ class GiveUpExemplar(OnUptake):
         return self.replace_unit_uptake(case, None)
 
 
-REQUESTS = find_requests(globals(), OnExemplar, exclude=OpenExemplar)
+REQUESTS: tuple[type[OnExemplar], ...] = (
+    WriteExemplar,
+    CorrectExemplar,
+    PublishExemplar,
+    ConfirmUptake,
+    RecordConsent,
+    WithdrawConsent,
+    ReturnExemplar,
+    RetireExemplar,
+    ForgetExemplar,
+    ReportUptake,
+    TakeUpExemplar,
+    GiveUpExemplar,
+)

@@ -17,7 +17,7 @@ from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.errors import AddressUnfit
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
-from suyton.domain.request import LookedUp, Reason, Request, find_requests
+from suyton.domain.request import LookedUp, Reason, Request
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 
@@ -192,7 +192,7 @@ class EndSubscription(OnSubscription):
     example = {"reason": "Phần mềm cũ ngừng hoạt động"}
 
 
-REQUESTS = find_requests(globals(), OnSubscription, exclude=Subscribe)
+REQUESTS: tuple[type[OnSubscription], ...] = (ChangeKey, SendAgain, EndSubscription)
 """The acts on an existing subscription."""
 
 

@@ -9,20 +9,70 @@ from datetime import datetime
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
+from suyton.domain.nomination.requests.base import AGENCY as AGENCY
+from suyton.domain.nomination.requests.base import STANDING_BODY as STANDING_BODY
+from suyton.domain.nomination.requests.base import UNIT as UNIT
+from suyton.domain.nomination.requests.base import OnNomination as OnNomination
+from suyton.domain.nomination.requests.obstacles import AnnulPaperVote as AnnulPaperVote
+from suyton.domain.nomination.requests.obstacles import AnswerConsultation as AnswerConsultation
+from suyton.domain.nomination.requests.obstacles import AnswerObjection as AnswerObjection
+from suyton.domain.nomination.requests.obstacles import CloseConsultation as CloseConsultation
+from suyton.domain.nomination.requests.obstacles import CloseHold as CloseHold
+from suyton.domain.nomination.requests.obstacles import Consult as Consult
+from suyton.domain.nomination.requests.obstacles import InviteObjections as InviteObjections
+from suyton.domain.nomination.requests.obstacles import JustifyExcess as JustifyExcess
+from suyton.domain.nomination.requests.obstacles import RecordObjection as RecordObjection
+from suyton.domain.nomination.requests.obstacles import SetDayOfReceipt as SetDayOfReceipt
+from suyton.domain.nomination.requests.obstacles import WaiveLateness as WaiveLateness
+from suyton.domain.nomination.requests.results import AnswerComplaint as AnswerComplaint
+from suyton.domain.nomination.requests.results import Complain as Complain
+from suyton.domain.nomination.requests.results import RecordHigherDecision as RecordHigherDecision
+from suyton.domain.nomination.requests.results import RecordRecovery as RecordRecovery
+from suyton.domain.nomination.requests.results import RecordUnitDecision as RecordUnitDecision
+from suyton.domain.nomination.requests.results import may_answer_complaint as may_answer_complaint
+from suyton.domain.nomination.requests.route import ConcludeOpinions as ConcludeOpinions
+from suyton.domain.nomination.requests.route import PassAppraisal as PassAppraisal
+from suyton.domain.nomination.requests.route import Propose as Propose
+from suyton.domain.nomination.requests.route import Resubmit as Resubmit
+from suyton.domain.nomination.requests.route import ReturnForSupplement as ReturnForSupplement
+from suyton.domain.nomination.requests.route import build_already_proposed_error as build_already_proposed_error
+from suyton.domain.nomination.requests.stopping import DestroyDossier as DestroyDossier
+from suyton.domain.nomination.requests.stopping import KeepDossier as KeepDossier
+from suyton.domain.nomination.requests.stopping import OpenHold as OpenHold
+from suyton.domain.nomination.requests.stopping import Refuse as Refuse
+from suyton.domain.nomination.requests.stopping import TakeBack as TakeBack
+from suyton.domain.nomination.requests.stopping import Withdraw as Withdraw
 from suyton.domain.procedure import may_undo_last_act
-from suyton.domain.request import find_requests
 
-# isort: off
-# Pages show the acts in this order.
-from suyton.domain.nomination.requests.base import *
-from suyton.domain.nomination.requests.route import *
-from suyton.domain.nomination.requests.obstacles import *
-from suyton.domain.nomination.requests.results import *
-from suyton.domain.nomination.requests.stopping import *
-# isort: on
-
-
-REQUESTS = find_requests(globals(), OnNomination)
+REQUESTS: tuple[type[OnNomination], ...] = (
+    Propose,
+    PassAppraisal,
+    ConcludeOpinions,
+    Resubmit,
+    ReturnForSupplement,
+    Consult,
+    AnswerConsultation,
+    CloseConsultation,
+    InviteObjections,
+    RecordObjection,
+    AnswerObjection,
+    CloseHold,
+    WaiveLateness,
+    SetDayOfReceipt,
+    AnnulPaperVote,
+    JustifyExcess,
+    RecordUnitDecision,
+    RecordHigherDecision,
+    Complain,
+    AnswerComplaint,
+    RecordRecovery,
+    OpenHold,
+    Refuse,
+    Withdraw,
+    TakeBack,
+    KeepDossier,
+    DestroyDossier,
+)
 """All acts that a user can perform on a nomination, in display order."""
 
 

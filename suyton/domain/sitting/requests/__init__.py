@@ -4,16 +4,58 @@
 on the sitting; see the ballot.
 """
 
-from suyton.domain.request import find_requests
+from suyton.domain.sitting.requests.base import OnSitting as OnSitting
+from suyton.domain.sitting.requests.base import check_voting_open as check_voting_open
+from suyton.domain.sitting.requests.base import get_voting_seat as get_voting_seat
+from suyton.domain.sitting.requests.base import postpone_sitting as postpone_sitting
+from suyton.domain.sitting.requests.changes import Cancel as Cancel
+from suyton.domain.sitting.requests.changes import ExtendSitting as ExtendSitting
+from suyton.domain.sitting.requests.changes import Postpone as Postpone
+from suyton.domain.sitting.requests.changes import RecordDiffering as RecordDiffering
+from suyton.domain.sitting.requests.changes import RecordStandIn as RecordStandIn
+from suyton.domain.sitting.requests.changes import SetAsideItem as SetAsideItem
+from suyton.domain.sitting.requests.changes import TakeBackSittingAct as TakeBackSittingAct
+from suyton.domain.sitting.requests.opening import EARLY_OPENING_MARGIN as EARLY_OPENING_MARGIN
+from suyton.domain.sitting.requests.opening import AddItems as AddItems
+from suyton.domain.sitting.requests.opening import Convene as Convene
+from suyton.domain.sitting.requests.opening import CorrectPresence as CorrectPresence
+from suyton.domain.sitting.requests.opening import RecordPresence as RecordPresence
+from suyton.domain.sitting.requests.opening import (
+    compute_first_time_too_early_to_open as compute_first_time_too_early_to_open,
+)
+from suyton.domain.sitting.requests.opening import has_sitting_day_come as has_sitting_day_come
+from suyton.domain.sitting.requests.voting import BreakTie as BreakTie
+from suyton.domain.sitting.requests.voting import CloseItem as CloseItem
+from suyton.domain.sitting.requests.voting import ConfirmPaperCount as ConfirmPaperCount
+from suyton.domain.sitting.requests.voting import EnterPaperCount as EnterPaperCount
+from suyton.domain.sitting.requests.voting import GiveOpinion as GiveOpinion
+from suyton.domain.sitting.requests.voting import HoldSecondBallot as HoldSecondBallot
+from suyton.domain.sitting.requests.voting import OpenItem as OpenItem
+from suyton.domain.sitting.requests.voting import RecordOpinion as RecordOpinion
+from suyton.domain.sitting.requests.voting import RefusePaperCount as RefusePaperCount
+from suyton.domain.sitting.requests.voting import RemoveOpinion as RemoveOpinion
 
-# isort: off
-# Pages show the acts in this order.
-from suyton.domain.sitting.requests.base import *
-from suyton.domain.sitting.requests.opening import *
-from suyton.domain.sitting.requests.voting import *
-from suyton.domain.sitting.requests.changes import *
-# isort: on
-
-
-REQUESTS = find_requests(globals(), OnSitting)
+REQUESTS: tuple[type[OnSitting], ...] = (
+    Convene,
+    AddItems,
+    RecordPresence,
+    CorrectPresence,
+    OpenItem,
+    CloseItem,
+    GiveOpinion,
+    RecordOpinion,
+    RemoveOpinion,
+    BreakTie,
+    HoldSecondBallot,
+    EnterPaperCount,
+    ConfirmPaperCount,
+    RefusePaperCount,
+    RecordStandIn,
+    RecordDiffering,
+    SetAsideItem,
+    ExtendSitting,
+    Postpone,
+    Cancel,
+    TakeBackSittingAct,
+)
 """All acts that a user can perform on a sitting, in display order."""
