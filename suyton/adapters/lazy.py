@@ -41,30 +41,12 @@ def import_on_first_use(module: str) -> Any:
 
 
 if TYPE_CHECKING:
-    import httpx
     import psycopg
-    import pypdfium2
-    import segno
     import webauthn
     import zxcvbn
-    from PIL import Image
 else:
-    httpx = import_on_first_use("httpx")
     psycopg = import_on_first_use("psycopg")
-    pypdfium2 = import_on_first_use("pypdfium2")
-    segno = import_on_first_use("segno")
     webauthn = import_on_first_use("webauthn")
     zxcvbn = import_on_first_use("zxcvbn")
-    Image = import_on_first_use("PIL.Image")
 
-__all__ = [
-    "Image",
-    "build_on_first_use",
-    "httpx",
-    "import_on_first_use",
-    "psycopg",
-    "pypdfium2",
-    "segno",
-    "webauthn",
-    "zxcvbn",
-]
+__all__ = ["build_on_first_use", "import_on_first_use", "psycopg", "webauthn", "zxcvbn"]

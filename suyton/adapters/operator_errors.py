@@ -5,12 +5,13 @@ import re
 import sqlite3
 from collections.abc import Iterator
 
+import httpx
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from temporalio.service import RPCError
 
 from suyton.adapters.documents.store import DISK_FULL_ERRNOS
-from suyton.adapters.lazy import httpx, psycopg
+from suyton.adapters.lazy import psycopg
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged

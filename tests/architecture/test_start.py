@@ -7,8 +7,8 @@ import sys
 from tests.architecture.source import ROOT
 
 LAZY = {
-    *("aiohttp", "alembic", "authlib", "boto3", "docxtpl", "holidays", "httpx", "openpyxl", "PIL", "pkcs11"),
-    *("psycopg", "pyhanko", "pypdfium2", "requests", "segno", "webauthn", "xlrd", "zxcvbn"),
+    *("aiohttp", "alembic", "authlib", "boto3", "docxtpl", "holidays", "openpyxl", "pkcs11"),
+    *("psycopg", "pyhanko", "requests", "webauthn", "xlrd", "zxcvbn"),
     *("opentelemetry.sdk", "opentelemetry.exporter", "opentelemetry.instrumentation"),
 }
 

@@ -13,8 +13,10 @@ from hashlib import sha256
 from io import BytesIO
 from typing import Any
 
+import pypdfium2
+from PIL import Image
+
 from suyton.adapters.documents.box import Box
-from suyton.adapters.lazy import Image, pypdfium2
 from suyton.domain.errors import DocumentDamaged
 
 DOTS_PER_POINT = 2

@@ -10,12 +10,12 @@ from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
 
+import segno
 import typst
 
 from suyton.adapters.documents.font_loading import load_fonts
 from suyton.adapters.documents.paper_text import clean_for_printing
 from suyton.adapters.documents.templates_folder import TemplatesFolder
-from suyton.adapters.lazy import segno
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed

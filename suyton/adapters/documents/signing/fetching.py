@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 from hashlib import sha256
 from itertools import pairwise
 
+import httpx
 from asn1crypto import ocsp, x509
 from pyhanko_certvalidator.errors import OCSPValidationError, RevokedError
 from pyhanko_certvalidator.fetchers.common_utils import format_ocsp_request
@@ -34,7 +35,6 @@ from suyton.adapters.documents.signing.trust import (
     find_crl_signer,
     get_common_name,
 )
-from suyton.adapters.lazy import httpx
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
 from suyton.domain.hashing import hash_text
@@ -185,7 +185,7 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
     try:
         async with (
             asyncio.timeout(TIMEOUT_SECONDS[source.kind]),
-            httpx.AsyncClient(timeout=None) as client,
+            httpx.AsyncClient(timeout=None) as client,  # noqa: S113 (`asyncio.timeout` limits the whole request)
             client.stream(method, source.address, headers=headers, content=ocsp_request) as response,
         ):
             if response.status_code != httpx.codes.OK:

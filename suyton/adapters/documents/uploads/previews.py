@@ -5,8 +5,9 @@ import time
 from functools import lru_cache
 from io import BytesIO
 
+from PIL import Image
+
 from suyton.adapters.documents.page_pictures import MAX_PAGES, PREVIEW_CACHE_SIZE, PageText
-from suyton.adapters.lazy import Image
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import FileTooHard

@@ -12,9 +12,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Annotated, Any, Self
 
+import httpx
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field
 
-from suyton.adapters.lazy import httpx
 from suyton.adapters.toml_reader import Section
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Role
