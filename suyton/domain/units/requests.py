@@ -5,7 +5,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.request import BaseRequest, Id, Line, Text, Year, find_requests
+from suyton.domain.request import BaseRequest, Id, Line, Text, Year
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs, changes
 
@@ -135,4 +135,4 @@ class RotateBloc(BaseRequest):
     )
 
 
-REQUESTS = find_requests(globals(), OnUnit, exclude=FoundUnit)
+REQUESTS: tuple[type[OnUnit], ...] = (ClassifyUnit, SetUnitParent, RenameUnit, RespellUnit, DissolveUnit, MergeUnit)
