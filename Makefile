@@ -7,7 +7,7 @@ PORT ?= 8080
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help run try test proof faults simulate check names bench pictures lock provide
+.PHONY: help run try test ci proof faults simulate check names bench pictures lock provide
 
 help: ## List these commands
 	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
@@ -15,19 +15,27 @@ help: ## List these commands
 run: .venv/runtime ## Start the service on this machine, with demo data, and print its URLs
 	@$(BIN)/suyton serve --port $(PORT)
 
-try: .venv/test ## Run a quick set of tests, and those that import what you changed
-	@$(BIN)/python -m tests.support.quick_run -n $(PROCESSES)
+try: .venv/test ## Run the changed tests and the architecture tests, up to the first failure
+	$(TESTS) --exitfirst -m "not exhaustive" $(CHANGED_TESTS) tests/architecture
 
 test: .venv/test ## Run all but the slow tests; needs only Python
-	$(TESTS) -m "not proof"
+	$(TESTS) -m "not slow"
 
 # Browser tests run separately: they expect a service in which no other test has left cases.
-proof: test check provide ## Run every test and check; list the tests that cannot run here
-	$(TESTS) -m "proof and not needs_chromium"
-	$(TESTS) -m needs_chromium || [ $$? = 5 ]  # 5: no test ran, as there is no Chromium
+# Status 5 means that no test ran, because there is no Chromium.
+ci: provide check test ## Run the checks and all but the exhaustive tests, as CI does
+	$(TESTS) -m "slow and not exhaustive and not needs_chromium"
+	$(TESTS) -m "not exhaustive and needs_chromium" || [ $$? = 5 ]
+
+proof: ci ## Run every check and test; list the tests that cannot run here
+	$(TESTS) -m "exhaustive and not needs_chromium"
+	$(TESTS) -m "exhaustive and needs_chromium" || [ $$? = 5 ]
 
 PROCESSES ?= auto
 TESTS := $(BIN)/python -m pytest -n $(PROCESSES)
+# The test files that differ from the branch main, or are new.
+TEST_FILES := ':(glob)tests/**/test_*.py'
+CHANGED_TESTS = $(shell git diff --name-only --diff-filter=d --merge-base main -- $(TEST_FILES); git ls-files --others --exclude-standard -- $(TEST_FILES))
 
 faults: .venv/test provide ## Inject crashes and outages under load: SEED=1 MINUTES=10
 	$(BIN)/python -m tests.faults $(SEED) $(MINUTES)

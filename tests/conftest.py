@@ -7,7 +7,6 @@ from collections.abc import Callable
 
 import pytest
 import uvloop
-import xdist
 from hypothesis import settings
 
 gc.set_threshold(50_000)  # as the command ``suyton`` has it
@@ -17,9 +16,10 @@ os.environ.setdefault("GOGC", "400")  # likewise for Temporal's servers, which a
 settings.register_profile("suyton", deadline=None)
 settings.load_profile("suyton")
 
-pytest_plugins = ["tests.support.not_run", "tests.fixtures.way_out", "tests.fixtures.side_by_side"]
-
-FIXTURES = (
+pytest_plugins = [
+    "tests.support.not_run",
+    "tests.fixtures.exit_status",
+    "tests.fixtures.scheduling",
     "tests.fixtures.database",
     "tests.fixtures.temporal",
     "tests.fixtures.province",
@@ -30,16 +30,8 @@ FIXTURES = (
     "tests.fixtures.itext",
     "tests.fixtures.logs",
     "tests.fixtures.made_once",
-)
-pytest.register_assert_rewrite(*FIXTURES)
-
-
-def pytest_sessionstart(session: pytest.Session) -> None:
-    """Load the fixtures only where tests run. They import the whole product, and xdist would start
-    no worker until its controller had done so too."""
-    if not xdist.is_xdist_controller(session):
-        for name in FIXTURES:
-            session.config.pluginmanager.import_plugin(name)
+]
+pytest.register_assert_rewrite(*pytest_plugins)  # before one of them imports another
 
 
 def pytest_asyncio_loop_factories() -> dict[str, Callable[[], asyncio.AbstractEventLoop]]:

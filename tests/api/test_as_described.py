@@ -17,6 +17,8 @@ from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.openapi import list_problem_codes
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 KEY = "Idempotency-Key"
 LACKS = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}
 """How an operation says that it was sent too little."""

@@ -22,6 +22,8 @@ from tests.fixtures.browser import served
 from tests.fixtures.service import UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app
 
+pytestmark = pytest.mark.slow
+
 CHUNK = b"10000\r\n" + b"x" * 0x10000 + b"\r\n"
 PART = b'--b\r\nContent-Disposition: form-data; name="file"; filename="a.pdf"\r\n\r\n%PDF-1.7\n'
 ON_THE_WAY = 16 * BYTES_PER_MB

@@ -19,6 +19,8 @@ from tests.adapters.spreadsheets.test_lists_of_offices import table, written
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 
 

@@ -10,6 +10,8 @@ from tests.api.test_taking_back import stage_of
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 WHY = {"reason": "Kê khai không đúng"}
 PASSED = {"remark": "Đã đối chiếu bản giấy"}
 QUESTION = {"agency_id": "so-tai-chinh", "question": "Có nợ thuế không?", "letter": "12/SNV-TĐKT"}

@@ -61,7 +61,7 @@ def cost(service, monkeypatch):
         event.remove(engine, name, count_statement)
 
 
-@pytest.mark.proof
+@pytest.mark.slow
 async def test_the_commonest_requests_cost_no_more_than_they_did(caller, cost):
     unit, office = await sign_in_client(caller, "so-y-te"), await sign_in_client(caller, "so-noi-vu")
     await unit.read("/tasks")

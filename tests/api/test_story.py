@@ -6,6 +6,8 @@ import pytest
 
 from suyton.demo.story import play_story_and_print_result
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.timeout(300)
 async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does_nothing(played):

@@ -1,12 +1,15 @@
 """A wrong click is undone from its receipt, for one case or for many."""
 
 import httpx
+import pytest
 
 from tests.api.callers import Json
 from tests.api.nominations.test_many_acts import UNITS, proposed
 from tests.fixtures.service import Service
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 
 def stage_of(service: Service, case: str) -> str:

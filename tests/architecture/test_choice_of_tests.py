@@ -1,45 +1,60 @@
-"""Which tests `make try`, `make test` and `make proof` run."""
+"""Which tests `make try`, `make test`, `make ci` and `make proof` run."""
 
 import re
+import shutil
+import subprocess
 
-from tests.support.quick_run import QUICK_SET, ROOT, choose_tests
-from tests.support.slow_tests import KEPT, SLOW, has_only_slow_tests, is_slow
+import pytest
 
-
-def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
-    changed = [
-        "suyton/adapters/ballot_encryption/key_folder.py",
-        "tests/api/test_paging.py",
-        "tests/api/test_deleted.py",
-        "suyton/papers/money_table.py",
-        "api/templates/unit/page.html",
-    ]
-    chosen = set(choose_tests(changed))
-    assert {*QUICK_SET, "tests/adapters/ballot_encryption/test_key_folder.py", "tests/api/test_paging.py"} <= chosen
-    assert not {"tests/api/test_deleted.py", "tests/domain/round/test_score_table.py"} & chosen
-    assert "tests/pages/features/reports/test_yearly_tables.py" not in chosen
+from tests.architecture.source import ROOT
 
 
-def exists(entry):
-    path, _, test = entry.partition("::")
-    if not test or not (ROOT / path).exists():
-        return (ROOT / path).exists()
-    name = re.split(r"\[|::", test)[0]
-    return re.search(rf"^(async def |def |class )?{name}", (ROOT / path).read_text("utf-8"), re.M)
+def print_recipe(target, folder=ROOT):
+    """Return the commands that make would run for a target."""
+    command = ["make", "--dry-run", "--old-file=.venv/test", "--old-file=.venv/python", target]
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=True).stdout
 
 
-def test_every_listed_test_exists():
-    gone = [entry for entry in (*QUICK_SET, *SLOW, *KEPT) if not exists(entry)]
-    assert not gone, "rename or remove these in tests/slow.toml or in QUICK_SET"
+def count_runs(target, markers):
+    """Count the pytest commands of a target whose `-m` expression selects a test with these markers."""
+    names = {name: name in markers for name in ("slow", "exhaustive", "needs_chromium")}
+    return sum(eval(expression, names) for expression in re.findall(r'-m "(.+?)"', print_recipe(target)))
 
 
-def test_a_kept_test_is_an_exception_from_a_slow_entry():
-    assert [entry for entry in KEPT if not entry.startswith(SLOW) or is_slow(entry)] == []
-    assert is_slow("tests/workflows/test_paths.py::test_any")
-    assert not is_slow("tests/api/test_paging.py::test_any")
+@pytest.mark.parametrize(
+    ("markers", "targets"),
+    [
+        ((), {"test", "ci", "proof"}),
+        (("slow",), {"ci", "proof"}),
+        (("slow", "needs_chromium"), {"ci", "proof"}),
+        (("slow", "exhaustive"), {"proof"}),
+        (("slow", "exhaustive", "needs_chromium"), {"proof"}),
+    ],
+)
+def test_a_test_runs_once_in_each_target_that_takes_its_markers(markers, targets):
+    for target in ("test", "ci", "proof"):
+        assert count_runs(target, markers) == (1 if target in targets else 0), target
 
 
-def test_a_file_with_a_quick_test_is_collected():
-    assert [entry for entry in KEPT if has_only_slow_tests(entry.partition("::")[0])] == []
-    assert not has_only_slow_tests("tests/cli/test_operator_errors.py")
-    assert has_only_slow_tests("tests/workflows/test_paths.py")
+def test_try_runs_the_edited_and_new_test_files_and_the_architecture_tests(tmp_path):
+    def git(*words):
+        author = ("-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false")
+        subprocess.run(["git", *author, *words], cwd=tmp_path, capture_output=True, check=True)
+
+    folder = tmp_path / "tests" / "api"
+    folder.mkdir(parents=True)
+    shutil.copy(ROOT / "Makefile", tmp_path)
+    for name in ("test_edited.py", "test_deleted.py", "test_untouched.py"):
+        (folder / name).write_text(f"# {name}")
+    git("init", "--initial-branch=main")
+    git("add", ".")
+    git("commit", "--message=Begin")
+    (folder / "test_deleted.py").unlink()
+    for name in ("test_edited.py", "test_new.py", "new_helper.py"):
+        (folder / name).write_text("# changed")
+
+    words = print_recipe("try", tmp_path).split()
+
+    chosen = [word for word in words if word.startswith("tests/")]
+    assert chosen == ["tests/api/test_edited.py", "tests/api/test_new.py", "tests/architecture"]
+    assert "--exitfirst" in words

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 HOME = Path(__file__).parents[2]
 
 TWO_TESTS = """
@@ -53,7 +55,7 @@ def run_of(folder: Path, body: str, *arguments: str, **environment: str) -> "sub
     ids=["passed", "failed", "broken file", "an abort at the interpreter's exit"],
 )
 def test_the_session_ends_with_the_status_of_its_tests(tmp_path, body, status, told):
-    ended = run_of(tmp_path, body, "-p", "tests.fixtures.way_out")
+    ended = run_of(tmp_path, body, "-p", "tests.fixtures.exit_status")
     assert ended.returncode == status, ended.stdout + ended.stderr
     assert told in ended.stdout
 
@@ -77,7 +79,7 @@ def test_what_cannot_run_here_is_listed_by_name_or_refused(tmp_path, processes):
     assert "SUYTON_TEST_REQUIRE asks for postgresql" in required.stdout + required.stderr
 
 
-def test_what_needs_more_than_python_is_left_to_the_proof(tmp_path):
-    run = run_without_postgresql(tmp_path, "-m", "not proof")
+def test_what_needs_more_than_python_counts_as_slow(tmp_path):
+    run = run_without_postgresql(tmp_path, "-m", "not slow")
     assert "1 passed, 1 deselected" in run.stdout
     assert "NOT RUN" not in run.stdout, "nothing is missing for what was asked"

@@ -1,6 +1,10 @@
 """The memory cost of rendering a long list repeatedly, as a worker does, in a separate process."""
 
+import pytest
+
 from bench.papers import AIM_MB, render_in_subprocess
+
+pytestmark = pytest.mark.slow
 
 
 def test_lists_of_four_hundred_names_keep_within_two_hundred_megabytes():

@@ -20,6 +20,8 @@ from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_repair_report
 from suyton.process import StateFolder, build_sqlite_url
 
+pytestmark = pytest.mark.slow
+
 DATABASES = ("temporal.db", "suyton.db")
 
 

@@ -11,6 +11,8 @@ from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
 from tests.factories.databases import QUICK_HASHER
 from tests.support.papers.pki import VALID_FROM, Authority, write_trust
 
+pytestmark = pytest.mark.slow
+
 WHO = ["--by", "quan-tri"]
 WHERE = ["--province", "bac-kan"]
 

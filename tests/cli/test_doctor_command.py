@@ -22,6 +22,8 @@ from tests.adapters.persistence import samples
 from tests.support.servers.small_servers import closed_address, serving_text
 from tests.support.tampering import corrupt_page, tamper
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def home(tmp_path, sqlite_template):

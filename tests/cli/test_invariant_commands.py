@@ -13,6 +13,8 @@ from tests.adapters.persistence.wrong_data import PERSON, Awards
 from tests.factories.databases import set_up_province
 from tests.support.tampering import tamper
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def awards(sqlite_database):

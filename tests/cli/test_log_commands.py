@@ -2,6 +2,8 @@
 
 import shutil
 
+import pytest
+
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.transparency.configured import read_log_signing_key
@@ -11,6 +13,8 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.history.test_transparency_log import EDITED
 from tests.factories.databases import LOG_KEYS
 from tests.support.tampering import rehash_audit_log, tamper
+
+pytestmark = pytest.mark.slow
 
 LOG = str(LOG_KEYS.own.public_key)
 

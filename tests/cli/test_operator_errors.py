@@ -66,6 +66,7 @@ def test_migrate_without_its_database_says_one_sentence(url, cause, capsys):
     assert "secret" not in message
 
 
+@pytest.mark.slow
 def test_a_malformed_address_or_an_owner_on_sqlite_names_the_setting(sqlite_url, capsys):
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_CLIENT_TOKEN": "token"}
     assert run(["check-worker"], environ | {"SUYTON_TEMPORAL_ADDRESS": "127.0.0.1 x:1"}) == 2
@@ -96,6 +97,7 @@ def test_nobody_is_told_to_replace_a_key_file_that_they_may_not_read():
     assert "payload-keys new" not in str(refusal.value)
 
 
+@pytest.mark.slow
 def test_a_password_link_has_the_public_url(sqlite_database, sqlite_url, capsys):
     set_up_province(sqlite_database)
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_PUBLIC_URL": "https://thidua.test"}

@@ -20,6 +20,7 @@ sys.exit(any([run([*command.split(), "--help"]) for command in commands]))
 """
 
 
+@pytest.mark.slow
 def test_the_commands_for_a_desk_start_without_the_modules_of_unix():
     done = subprocess.run([sys.executable, "-c", WITHOUT_UNIX_MODULES], capture_output=True, text=True, cwd=ROOT)
     assert done.returncode == 0, done.stderr

@@ -18,6 +18,8 @@ from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 from tests.support.tampering import corrupt_page
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def home(tmp_path, sqlite_template, monkeypatch):

@@ -12,6 +12,8 @@ from suyton.wording import LANGUAGES
 from tests.architecture.source import ROOT
 from tests.factories.blanks import FLAG
 
+pytestmark = pytest.mark.slow
+
 HUNG_YEN = ROOT / "tests" / "provinces" / "files" / "hung-yen.toml"
 Output = pytest.CaptureFixture[str]
 

@@ -12,6 +12,8 @@ from suyton.version import VERSION
 from tests.adapters.persistence import samples
 from tests.support.tampering import corrupt_page, tamper
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def home(tmp_path: Path, sqlite_template: Path, monkeypatch: pytest.MonkeyPatch) -> Path:

@@ -29,6 +29,8 @@ from tests.support.waiting import wait_until
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.messages import NominationCase
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def settings(sqlite_url, tmp_path):

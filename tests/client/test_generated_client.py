@@ -24,6 +24,8 @@ from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 UNITS = NOMINEE, LEADER, DEPUTY = "so-tu-phap", "van-phong", "thanh-tra"
 OFFICE, SECRETARY, SIGNER = "so-noi-vu", "thu-ky", "pho-chu-tich"
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
@@ -18,6 +19,8 @@ from suyton.version import VERSION
 from tests.api.callers import API
 from tests.compatibility.released_code import RELEASES
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
+
+pytestmark = pytest.mark.slow
 
 Json = dict[str, Any]
 RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number, _ in enumerate(RELEASES, 1)]

@@ -56,7 +56,7 @@ ROUND_WITH_QUOTA = "2026.noi-chinh"
 FIRST_BALLOT_CLOSES_AT = datetime(2199, 12, 31, 10, tzinfo=UTC)
 TAKEN_OFF_BALLOT = "2026.noi-chinh.van-phong.provincial_certificate_of_merit"
 
-pytestmark = pytest.mark.timeout(600)
+pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(600)]
 
 
 @pytest.fixture
@@ -166,6 +166,7 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
         assert checked.returncode == 0, checked.stdout
 
 
+@pytest.mark.exhaustive
 @needs_postgresql
 @pytest.mark.parametrize("archive_name", ["var-1"])  # test_rolling_upgrade.py covers the later releases
 def test_it_goes_on_in_postgresql_too(archive_name, home, postgres_server, monkeypatch):

@@ -19,6 +19,8 @@ from tests.factories.databases import LOG_KEYS
 from tests.support import counts
 from tests.support.not_run import needs_node
 
+pytestmark = pytest.mark.slow
+
 PRINT_COUNT_SCHEMA = """
 import json, pydantic
 from suyton.domain.ballot.published import PublishedCount

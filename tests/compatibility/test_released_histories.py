@@ -24,7 +24,7 @@ async def read_histories(archive_name):
             yield WorkflowHistory.from_json(member.name, archive.extractfile(member).read().decode())
 
 
-@pytest.mark.proof
+@pytest.mark.slow
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("archive_name", ["histories-3", "histories-4"])
 async def test_a_released_run_replays_unless_it_was_repaired(archive_name):

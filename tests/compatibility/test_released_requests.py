@@ -10,7 +10,7 @@ from tests.compatibility.released_code import RELEASES, check_out_release, run_r
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
-pytestmark = pytest.mark.timeout(600)
+pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(600)]
 
 PLAY_STORY = """
 import sys

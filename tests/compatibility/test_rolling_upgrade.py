@@ -37,7 +37,7 @@ from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
 from tests.support.servers.processes import START_SECONDS, answers, processes, suyton, temporal_server
 
-pytestmark = [needs_postgresql, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.longest, needs_postgresql, pytest.mark.timeout(900)]
 
 USERS_SCRIPT = Path(__file__).with_name("released_users.py")
 

@@ -10,6 +10,8 @@ from suyton.__main__ import run
 from tests.compatibility.test_earlier_folder import home  # noqa: F401 (a fixture)
 from tests.compatibility.test_stored_rule_names import COMMUNE, NEW_NAME, OLD_NAME, override
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def database(home, monkeypatch):  # noqa: F811

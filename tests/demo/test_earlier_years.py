@@ -1,11 +1,15 @@
 """Sơn Hà starts with ten imported years."""
 
+import pytest
+
 from suyton.adapters.documents.configured import build_document_store
 from suyton.cli.serve import migrate_and_seed_database
 from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client
 from tests.fixtures.service import build_test_settings
 from tests.support.in_process import build_app, visit
+
+pytestmark = pytest.mark.slow
 
 
 async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp_path):

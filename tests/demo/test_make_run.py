@@ -20,6 +20,8 @@ import pytest
 
 from suyton.process import find_free_port
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 ROOT = Path(__file__).parents[2]
 MADE_HERE = shutil.ignore_patterns(".git", ".venv", "var", "*.egg-info", "__pycache__", ".hypothesis", ".*_cache")
 """What is no part of the sources, but made from them; some of it while this runs."""

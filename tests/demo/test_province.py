@@ -20,6 +20,8 @@ from suyton.domain.person import Relieve
 from tests.factories.databases import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, actor, load_rule_packs, province_file
 
+pytestmark = pytest.mark.slow
+
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 
 

@@ -35,7 +35,7 @@ from tests.support.documented import blocks
 from tests.support.not_run import needs_curl
 from tests.support.papers.plain_papers import SECRET
 
-pytestmark = pytest.mark.timeout(300)
+pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(300)]
 
 STORY = read_story(STORY_FILES["bac-kan-2023"])
 

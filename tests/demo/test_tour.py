@@ -16,7 +16,12 @@ from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, read_page, without_papers
 from tests.support.papers.plain_papers import SECRET
 
-pytestmark = [pytest.mark.timeout(240), pytest.mark.usefixtures("patient_receipts")]
+pytestmark = [
+    pytest.mark.exhaustive,
+    pytest.mark.longest,
+    pytest.mark.timeout(240),
+    pytest.mark.usefixtures("patient_receipts"),
+]
 
 FIRST_TOUR, SECOND_TOUR = "/demo/tours/vhxh", "/demo/tours/kinh-te"
 

@@ -100,7 +100,6 @@ def run(seed: int, minutes: float, folder: Path) -> int:
 
 
 def main() -> None:
-    os.environ.setdefault("TEMPORAL_DEBUG", "1")  # as tests/conftest.py has it
     if DISK not in os.environ:
         begin_apart()
     seed, minutes = int(sys.argv[1]), float(sys.argv[2])

@@ -7,6 +7,8 @@ import pytest
 
 from tests.support.not_run import needs_postgresql
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 SEED = "1"
 """Its plan has API and database killed, the disk full, a clock and the engine set back."""
 

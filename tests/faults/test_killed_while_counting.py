@@ -9,7 +9,7 @@ from tests.support.not_run import needs_postgresql
 from tests.support.servers.stricken_worker import GO, HELD
 from tests.support.watched_ballot import UNITS, WatchedBallot, all_agree, open_ballot
 
-pytestmark = pytest.mark.timeout(300)
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]
 COMES_WITHIN_SECONDS = 40
 
 

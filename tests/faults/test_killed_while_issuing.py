@@ -21,6 +21,8 @@ from tests.support.machine import Machine
 from tests.support.office import Office
 from workflows.base.ids import TASK_QUEUE
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 COMES_WITHIN_SECONDS = 60
 TAGS = [
     "standing:decision:drafted",

@@ -12,6 +12,8 @@ from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, SigningBatch
 from tests.factories.workload import draft
 from tests.fixtures.province import PASSWORD
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 UNITS = ("so-y-te", "so-khoa-hoc", "so-van-hoa", "so-giao-duc")
 SIGNED = "signer:decision:signed"
 

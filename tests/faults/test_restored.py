@@ -14,6 +14,8 @@ from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 ROUND = f"/rounds/{ECONOMY.id}"
 BALLOT = f"{ECONOMY.id}.b1"
 PARTS = ("api", "worker", "temporal")

@@ -19,6 +19,8 @@ from tests.factories.process_tree import children_of, is_alive
 from tests.factories.workload import settings
 from tests.support.servers.processes import Processes, answers, processes, suyton
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 
 @pytest.fixture
 def service(tmp_path: Path) -> Iterator[Processes]:

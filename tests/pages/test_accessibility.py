@@ -15,7 +15,7 @@ from tests.fixtures.browser import window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 FLAG = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 IN_APPRAISAL = "/nominations/2023.vhxh.so-van-hoa.provincial_certificate_of_merit"

@@ -12,6 +12,8 @@ from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 
+pytestmark = pytest.mark.slow
+
 ENDED = datetime.now(HANOI).year
 RUNS = ENDED + 1
 MEMBERS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")

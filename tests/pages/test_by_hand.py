@@ -15,6 +15,8 @@ from tests.pages.hands import format_days_ahead, open_browser_as
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 ROUND = "2024.noi-chinh"
 FLAG = f"{ROUND}.thanh-tra.provincial_emulation_flag"
 UNITS = {"thanh-tra": "98,5", "so-tu-phap": "96", "van-phong": "95.5"}

@@ -26,7 +26,7 @@ from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
 
-pytestmark = [needs_chromium, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.exhaustive, needs_chromium, pytest.mark.timeout(300)]
 
 UNIT = "so-y-te"
 VOTER, *OTHER_VOTERS = (f"uy-vien-{number:02}" for number in range(1, 16))

@@ -152,7 +152,7 @@ def neighbours(populated: Registrar) -> None:
 
 
 @pytest.mark.usefixtures("neighbours")
-@pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
+@pytest.mark.parametrize("login", [STRANGER, pytest.param(NEIGHBOUR, marks=pytest.mark.slow)])
 async def test_no_url_shows_what_is_hidden(visitor, login):
     await sign_in(visitor, login)
     leaks = []
@@ -164,6 +164,7 @@ async def test_no_url_shows_what_is_hidden(visitor, login):
     assert not leaks, "\n".join(leaks)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("neighbours")
 @pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
 async def test_no_act_reveals_whether_something_hidden_exists(visitor, app, login):
@@ -224,6 +225,7 @@ def example(app: FastAPI, path: str) -> Any:
     return described["components"]["schemas"][name]["examples"][0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("noun", PAIRS)
 async def test_what_is_hidden_is_followed_by_nobody(visitor, noun):
     await sign_in(visitor, STRANGER)
@@ -235,6 +237,7 @@ async def test_what_is_hidden_is_followed_by_nobody(visitor, noun):
         assert there == missing, url_pattern
 
 
+@pytest.mark.slow
 async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(visitor, populated):
     year = populated.database.records.get_bloc_year("vhxh", 2024)
     rest = tuple(one for one in year.member_unit_ids if one != "so-y-te")
@@ -255,6 +258,7 @@ NOTED = "Đơn tố cáo của ông Y"
 """What the office notes of the hold for itself."""
 
 
+@pytest.mark.slow
 async def test_what_is_on_a_units_record_is_not_disclosed_to_its_bloc(visitor, populated):
     body = populated.actor("so-noi-vu")
     case = populated.database.records.get_nomination(HELD)
@@ -289,6 +293,7 @@ async def test_what_is_on_a_units_record_is_not_disclosed_to_its_bloc(visitor, p
     assert await told("so-noi-vu") == {*OF_THE_RECORD, NOTED}
 
 
+@pytest.mark.slow
 async def test_the_history_names_no_hidden_case(visitor):
     await sign_in(visitor, STRANGER)
     for case_type, ids in PAIRS.items():
@@ -298,6 +303,7 @@ async def test_the_history_names_no_hidden_case(visitor):
         assert case_type in {"round", "ballot", "subject"} or there == missing, case_type
 
 
+@pytest.mark.slow
 async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor):
     """Of the certificates of merit there is a draft alone, of the flags an issued decision."""
     merit = "award_id=provincial_certificate_of_merit"
@@ -309,6 +315,7 @@ async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor):
     assert merit in (await visitor.get("/decisions")).text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("address", ["/proposals", "/rounds/2024.kinh-te/proposal"])
 async def test_the_form_of_a_proposal_reveals_nothing_of_another_units_record(visitor, address):
     """The form's response depends on the record: discipline, inspections, people's names."""
@@ -324,6 +331,7 @@ async def test_the_form_of_a_proposal_reveals_nothing_of_another_units_record(vi
     assert (others.status_code, "kỷ luật" in others.text) == (404, False)
 
 
+@pytest.mark.slow
 async def test_a_bulk_act_covers_only_visible_cases(clerk):
     await sign_in(clerk, STRANGER)
     csrf = await csrf_of(clerk)

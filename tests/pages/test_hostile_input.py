@@ -39,6 +39,8 @@ from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_postgresql
 from tests.support.people import STANDING, Anyone
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 TEXTS = ("\0", "\ud800", "\uffff\u202e\U0010ffff", "e\u0302\u0301", " ", "😀" * 20_000, "x" * 20_001)
 TIMES = (
     "9999-12-31T23:59:59-12:00",

@@ -7,7 +7,7 @@ from tests.fixtures.browser import window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 PHONE = 360
 

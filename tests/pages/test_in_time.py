@@ -4,6 +4,8 @@ import re
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
+import pytest
+
 from api.pages.nominations import nomination_list
 from suyton.domain.features.reports.timeliness import StageTime, measure_award_processing_times
 from suyton.domain.nomination.nomination import Hold, HoldCause
@@ -12,6 +14,8 @@ from suyton.domain.rules.terms import CommendationKind, Station
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
 

@@ -13,6 +13,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
+pytestmark = pytest.mark.slow
+
 PROPOSED = "2024.vhxh.ban-dan-toc.provincial_emulation_flag"
 MANY = 210
 

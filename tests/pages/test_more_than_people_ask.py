@@ -7,6 +7,8 @@ from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
 from tests.pages.page_reading import csrf_of, open_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 OWN = "2024.kinh-te.so-xay-dung.provincial_certificate_of_merit"
 LONG = "a" * 60_000
 

@@ -30,6 +30,8 @@ LOGINS = (
 IN_ENGLISH = ("ban-dan-toc", "truong-khoi", "so-noi-vu", "thu-ky", "pho-chu-tich")
 """Together they are led to every kind of page; the others meet the same in fewer."""
 WALKS = [*(("vi", login) for login in LOGINS), *(("en", login) for login in IN_ENGLISH)]
+WALK_MARKS = {("vi", "ban-dan-toc"): (), ("en", "so-noi-vu"): pytest.mark.slow, ("vi", "thu-ky"): pytest.mark.slow}
+"""The walks that run for each commit. The others are exhaustive."""
 READ_ALONE = re.compile(r"^/nominations/[^/?]+(?=/(?:history|eligibility|scores|votes)$|\?)")
 """What a nomination tells beside its first page, which has all acts: it differs by sight alone."""
 EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
@@ -48,7 +50,10 @@ def test_the_walk_goes_with_every_role_there_is():
     assert walked == known
 
 
-@pytest.mark.parametrize(("language", "login"), WALKS)
+@pytest.mark.longest
+@pytest.mark.parametrize(
+    ("language", "login"), [pytest.param(*walk, marks=WALK_MARKS.get(walk, pytest.mark.exhaustive)) for walk in WALKS]
+)
 async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, login)

@@ -19,7 +19,7 @@ from tests.pages import filling
 from tests.pages.published_papers import OnTheList, published
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 PHONE = 390
 LANGUAGES: tuple[Language, ...] = ("vi", "en")

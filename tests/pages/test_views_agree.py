@@ -18,6 +18,8 @@ from tests.factories.populated import AWARDED
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 
 def test_the_populated_province_violates_no_invariant(registrar):
     assert list(registrar.database.consistency.find_violations(timedelta())) == []

@@ -9,6 +9,8 @@ from tests.pages.files import text_of
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("rule_file", ["bloc-award"])

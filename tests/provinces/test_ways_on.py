@@ -12,7 +12,7 @@ from tests.pages.signing_in import open_as
 from tests.provinces.province import PASSING, get_id
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
-pytestmark = [pytest.mark.timeout(600), pytest.mark.proof, pytest.mark.parametrize("rule_file", ["hung-yen"])]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600), pytest.mark.parametrize("rule_file", ["hung-yen"])]
 DEED = {"award_id": MERIT, "kind": "sudden", "achievement": "Cứu người", "summary": "Cứu hai cháu bé"}
 RECOVERY = {"artefact_returned": True, "money_returned_vnd": 0, "is_final": True, "reason": "Biên bản số 3"}
 NOMINEE = {"subject_kind": "individual", "subject_name": "Lê Thị Hạnh", "occupation": "worker"}

@@ -111,8 +111,7 @@ def _is_worth_logging(record: logging.LogRecord) -> bool:
 
 def main() -> int:
     logging.getLogger("asyncio").addFilter(_is_worth_logging)
-    os.environ.setdefault("TEMPORAL_DEBUG", "1")  # both as tests/conftest.py has them
-    gc.set_threshold(50_000)
+    gc.set_threshold(50_000)  # as the command `suyton` has it
     options, server = parse_options(), ""
     with ExitStack() as stack:
         if options.database == "postgresql":

@@ -4,7 +4,6 @@ Each story must pass with its guard and break its invariant without it. Otherwis
 would not notice if that guard were lost.
 """
 
-import os
 import sys
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -206,5 +205,4 @@ async def main(names: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    os.environ.setdefault("TEMPORAL_DEBUG", "1")
     sys.exit(uvloop.run(main(sys.argv[1:])))

@@ -37,30 +37,35 @@ def simulate(*options):
     return int(re.search(r"took (\d+) of", printed)[1])
 
 
+@pytest.mark.longest
 @pytest.mark.timeout(900)
 def test_no_invariant_breaks_in_a_short_run_on_sqlite():
     assert simulate("--seed=1", "--steps=200") >= 50
 
 
+@pytest.mark.longest
 @needs_postgresql
 @pytest.mark.timeout(1800)
 def test_no_invariant_breaks_in_a_longer_run_on_postgresql():
     assert simulate("--seed=2", "--steps=600", "--database=postgresql") >= 80
 
 
-@pytest.mark.proof
+@pytest.mark.exhaustive
+@pytest.mark.longest
 @pytest.mark.timeout(1800)
 def test_every_row_is_taken_and_every_pair_is_met_and_no_invariant_breaks():
     assert simulate("--every-row") == sum(not is_listed(row) for row in ROWS)
 
 
-@pytest.mark.proof
+@pytest.mark.exhaustive
+@pytest.mark.longest
 @pytest.mark.timeout(1800)
 def test_each_invariant_is_reported_when_its_guard_is_removed():
     assert run_module("tests.simulation.guards").count(" without ") >= len(Invariant)
 
 
-@pytest.mark.proof
+@pytest.mark.exhaustive
+@pytest.mark.longest
 @pytest.mark.timeout(900)
 def test_chance_finds_the_double_vote_when_its_guard_is_removed():
     program = (
@@ -73,7 +78,8 @@ def test_chance_finds_the_double_vote_when_its_guard_is_removed():
     assert "a member has two voices on one item" in printed
 
 
-@pytest.mark.proof
+@pytest.mark.exhaustive
+@pytest.mark.longest
 @pytest.mark.timeout(900)
 def test_every_case_reaches_its_outcome_after_each_scripted_damage_to_temporal():
     assert run_module("tests.simulation", "--recovery=all", "--go-on").count("with damage") == len(RECOVERIES)

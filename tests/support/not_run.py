@@ -1,26 +1,19 @@
-"""Which tests are run where, and which cannot be run here.
+"""Finds the tests that need a program besides Python, and lists those that cannot run on this machine.
 
-``make test`` runs what needs nothing but Python. The rest is left to ``make proof``: whatever needs
-PostgreSQL, Chromium, SoftHSM, pdfsig, a current Poppler, iText, veraPDF, Node.js or curl, and what ``tests/slow.toml`` lists. Such a test gets
-the mark ``proof``. A single slow test may also carry ``@pytest.mark.proof`` itself.
-
-Mark a test (or a fixture's parameter) with ``needs_postgresql``, ``needs_chromium``,
-``needs_softhsm``, ``needs_pdfsig``, ``needs_poppler``, ``needs_itext``, ``needs_verapdf``, ``needs_node`` or ``needs_curl``. Where the thing is missing, the test is taken out of the
-run and named at the end of the report with the reason, never skipped.
-``SUYTON_TEST_REQUIRE=postgresql,chromium,softhsm,pdfsig,poppler,itext,node,curl`` turns that into an error, as the full run
-does.
+Mark such a test, or a fixture's parameter, with ``needs_postgresql``, ``needs_chromium`` or another marker below. It
+then counts as ``slow``, so that ``make test`` needs only Python. If the program is missing, the test is deselected and
+named at the end of the report with the reason; it is never skipped. ``SUYTON_TEST_REQUIRE=postgresql,chromium`` turns
+that into an error, as in CI.
 """
 
 import os
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.support import binaries
-from tests.support.slow_tests import has_only_slow_tests, is_slow
 
 REQUIRE = "SUYTON_TEST_REQUIRE"
 
@@ -63,7 +56,6 @@ _not_run = pytest.StashKey[list[tuple[str, str]]]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "proof: left to `make proof`; see tests.support.not_run")
     for need in NEEDS:
         config.addinivalue_line("markers", f"{need.marker}: the test needs {need.name}")
     config.stash[_not_run] = []
@@ -82,20 +74,12 @@ def _refusal(need: Need, lack: str) -> pytest.UsageError:
     return pytest.UsageError(f"{REQUIRE} asks for {need.name}, but {lack}")
 
 
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Do not import, for ``make test``, a file of which it would run no test."""
-    if config.getoption("markexpr") != "not proof" or not collection_path.match("test_*.py"):
-        return None
-    return has_only_slow_tests(collection_path.relative_to(config.rootpath).as_posix()) or None
-
-
 @pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Iterator[None]:
-    """Mark what is left to the proof; once ``-m`` has chosen, take out what cannot be run here."""
+    """Mark as slow what needs a program or is exhaustive. Once ``-m`` has chosen, take out what cannot be run here."""
     for item in items:
-        needy = any(item.get_closest_marker(need.marker) for need in NEEDS)
-        if needy or is_slow(item.nodeid):
-            item.add_marker("proof")
+        if any(mark.name == "exhaustive" or mark.name.startswith("needs_") for mark in item.iter_markers()):
+            item.add_marker("slow")
     yield
     for need in NEEDS:
         concerned = [item for item in items if item.get_closest_marker(need.marker)]

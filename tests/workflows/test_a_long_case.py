@@ -30,6 +30,8 @@ from tests.support.people import CHAIRMAN, LONG_AGO, person
 from workflows.messages import NominationCase
 from workflows.nomination import NominationWorkflow
 
+pytestmark = pytest.mark.slow
+
 SUDDEN = CommendationKind.SUDDEN
 NEW_NAME = "Sở Dân tộc và Tôn giáo"
 PAPERS = tuple(

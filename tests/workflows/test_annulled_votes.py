@@ -6,6 +6,8 @@ from suyton.domain.errors import ActedOnSince
 from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
 from tests.paths.paper_votes import build_bloc_confirmation, build_bloc_count
 
+pytestmark = pytest.mark.slow
+
 
 async def test_an_annulment_is_not_undone_once_the_round_has_reported_without_the_case(office):
     (case,) = await office.create_nominations_at(1, "in_bloc")

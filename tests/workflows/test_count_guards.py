@@ -8,6 +8,8 @@ from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion, TakeBac
 from tests.paths.uncounted import key_file
 from tests.support.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 
 async def test_opinions_cannot_change_while_they_are_counted(office):
     sitting, nomination = await office.create_sitting_with_nominations()

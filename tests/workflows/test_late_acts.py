@@ -11,6 +11,8 @@ from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import TakeBackSittingAct
 from workflows.base import options
 
+pytestmark = pytest.mark.slow
+
 
 async def check_undo(office, chain, undo, actor, seen):
     """The undo is refused at the revision ``seen``, and done at the current one."""

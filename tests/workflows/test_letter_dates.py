@@ -10,6 +10,8 @@ from suyton.domain.nomination.requests import RecordHigherDecision
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("is_granted", [True, False])
 async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is_granted):

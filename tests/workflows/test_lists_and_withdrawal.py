@@ -15,6 +15,8 @@ from tests.support.office import Office
 from tests.support.waiting import wait_until
 from workflows.base.ids import build_update_id
 
+pytestmark = pytest.mark.slow
+
 
 async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:
     """Withdraw as the API does it, or say by which refusal it could not be."""

@@ -17,7 +17,7 @@ from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.invariants import assert_invariants_hold
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.proof
+pytestmark = pytest.mark.slow
 
 A = NominationAct
 

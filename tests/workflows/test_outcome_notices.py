@@ -1,5 +1,7 @@
 """A unit is notified of every outcome, also of a second one of the same kind."""
 
+import pytest
+
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.nomination.incidents import RefusalGround
@@ -8,6 +10,8 @@ from suyton.domain.rules.terms import Station
 from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST
 from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
 
 
 async def notice_facts(office, code, fact):

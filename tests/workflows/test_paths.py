@@ -14,6 +14,8 @@ from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
 from tests.support.invariants import assert_invariants_hold
 from tests.support.not_run import needs_postgresql
 
+pytestmark = [pytest.mark.slow, pytest.mark.longest]
+
 
 def played(paths: Mapping[str, Path]) -> Iterator[Any]:
     for number, (name, path) in enumerate(paths.items()):

@@ -27,6 +27,8 @@ from tests.support.office import Office
 from tests.support.papers.plain_papers import PlainChecker, certificate_of, signed_by
 from tests.support.people import CHAIRMAN
 
+pytestmark = pytest.mark.slow
+
 SEALED_BY = seal_holder_id("bac-kan")
 CERTIFICATE_ERRORS = (CertificateExpired, CertificateRevoked, CertificateUntrusted)
 FILES: dict[str, type[DomainError]] = {

@@ -10,7 +10,7 @@ from tests.support.case_driver import FIRST
 from tests.support.waiting import wait_until
 from workflows.messages import RoundCase
 
-pytestmark = pytest.mark.proof
+pytestmark = pytest.mark.slow
 
 
 async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(time_skipping, sqlite_database):

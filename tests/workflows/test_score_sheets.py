@@ -2,6 +2,7 @@
 
 from decimal import Decimal
 
+import pytest
 from temporalio.contrib.pydantic import pydantic_data_converter
 
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
@@ -9,6 +10,8 @@ from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
 from tests.factories.sheets import PROOF, lines, own
 from tests.fixtures.offices import run_office
 from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet
+
+pytestmark = pytest.mark.slow
 
 CRITERIA, UNITS = 60, 12
 STATE_AT_MOST_BYTES = 60_000

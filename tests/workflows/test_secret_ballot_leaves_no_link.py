@@ -37,6 +37,8 @@ from tests.support import dumps
 from tests.support.office import Office
 from tests.support.waiting import wait_until
 
+pytestmark = [pytest.mark.slow, pytest.mark.longest]
+
 KEYS = PayloadKeys({"k1": b"1" * 32})
 VOTERS, BALLOTS = 5, 120
 """A place that chance alone leaves out: once in ten billion runs."""

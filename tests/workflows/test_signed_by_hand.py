@@ -1,11 +1,15 @@
 """Letters and cancellations that were signed on paper, and the number by which they are known."""
 
+import pytest
+
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.rules.terms import Station
 from tests.paths.decision import create_awarded_nomination
 from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST
+
+pytestmark = pytest.mark.slow
 
 
 async def test_a_letter_is_never_published_and_its_number_can_be_put_right(office):

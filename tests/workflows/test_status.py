@@ -1,9 +1,13 @@
 """Each case's workflow reports its status, and the Temporal Web UI shows the same."""
 
+import pytest
+
 from tests.factories.blanks import FLAG
 from tests.fixtures.offices import run_office
 from tests.support.office import Office
 from workflows.messages import CaseStatus
+
+pytestmark = pytest.mark.slow
 
 
 async def status(office: Office, chain: str) -> CaseStatus:

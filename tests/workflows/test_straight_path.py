@@ -1,9 +1,13 @@
 """The way of the 2023 conference, on the real dev server and a real database."""
 
+import pytest
+
 from suyton.domain.ballot.ballot import Choice
 from tests.factories.blanks import FLAG
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import UNITS
+
+pytestmark = pytest.mark.slow
 
 
 async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server, database):

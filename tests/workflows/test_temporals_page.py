@@ -17,6 +17,8 @@ from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT
 from workflows.schedules import register_attributes_and_schedules
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.timeout(60)
 @pytest.mark.parametrize("is_prepared", [True, False])

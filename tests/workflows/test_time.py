@@ -22,6 +22,7 @@ async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[st
     return await office.count_notices(person("reader", (role, scope_id)))
 
 
+@pytest.mark.slow
 async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silence(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
@@ -33,6 +34,7 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
         await office.pass_to_council(nomination)
 
 
+@pytest.mark.slow
 async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
@@ -50,6 +52,7 @@ async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_c
         assert len(noted) == 1
 
 
+@pytest.mark.slow
 async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
@@ -63,6 +66,7 @@ async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_dat
         await office.wait_for_stage(nomination, "awarded")
 
 
+@pytest.mark.slow
 async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
@@ -73,6 +77,7 @@ async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_s
         assert leader["scores_overdue"] == 1
 
 
+@pytest.mark.slow
 async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         nomination = await office.create_nomination_at("in_bloc")
@@ -90,6 +95,7 @@ async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_da
         assert (late["ballot_reminder"], early["ballot_reminder"]) == (1, 0)
 
 
+@pytest.mark.slow
 async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sqlite_database):
     async with run_office(dev_server, sqlite_database, history_limit_events=20) as office:
         nomination = await office.create_nomination_at("in_ballot")
@@ -111,6 +117,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
         assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
+@pytest.mark.slow
 async def test_a_refused_act_leaves_nothing_in_the_history(office):
     nomination = await office.create_nomination_at("in_bloc")
     chain = ids.nomination_workflow_id(nomination)
@@ -132,6 +139,7 @@ async def test_an_act_sent_twice_is_one_act(office):
     assert [hashed.entry.tag for hashed in entries] == ["unit:nomination:proposed"]
 
 
+@pytest.mark.slow
 async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round()

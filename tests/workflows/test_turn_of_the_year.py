@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime, time, timedelta
 
+import pytest
+
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI, end_of_day, format_official_date
@@ -12,6 +14,8 @@ from suyton.papers.money_table import build_prize_money_table
 from tests.fixtures.offices import run_office
 from tests.papers.samples import OFFICE
 from tests.support.office import Office
+
+pytestmark = pytest.mark.slow
 
 
 async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlite_database):

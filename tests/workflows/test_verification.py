@@ -17,6 +17,8 @@ from worker import build_worker
 from workflows.base.ids import VERIFICATION
 from workflows.schedules import register_attributes_and_schedules
 
+pytestmark = pytest.mark.slow
+
 
 def two_cases_one_changed(database: Database) -> str:
     """Somebody who owns the database has cut the end off one chain; names it."""

@@ -1,10 +1,14 @@
 """A nomination's automatic entries are read back with whoever decided in the other case."""
 
+import pytest
+
 from suyton.domain.audit import Cause
 from tests.fixtures.offices import run_office
 from tests.paths.tie import tie_broken_in_the_bloc
 from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
+
+pytestmark = pytest.mark.slow
 
 
 def causes(office: Office, nomination: str) -> dict[str, Cause | None]:

@@ -20,6 +20,8 @@ from suyton.ports import DocumentStore
 from suyton.settings import Settings
 from tests.support.servers.small_servers import answering
 
+pytestmark = pytest.mark.slow
+
 MEGABYTE = 1024 * 1024
 CONTENT = "Quyết định".encode()
 SHA256 = hashlib.sha256(CONTENT).hexdigest()

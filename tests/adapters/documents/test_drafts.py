@@ -25,6 +25,8 @@ from tests.papers.earlier import term
 from tests.papers.samples import OFFICE, RULES
 from tests.support.papers.draft_templates import MADE
 
+pytestmark = pytest.mark.slow
+
 RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 NOMINATED = build_sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER

@@ -8,6 +8,8 @@ from tests.adapters.documents.test_papers_look import by_pypdf, each_reader, squ
 from tests.adapters.documents.test_rendering import AS_MARKUP
 from tests.papers.earlier import EARLIER
 
+pytestmark = pytest.mark.slow
+
 TOLD = {
     "bloc_minutes": (
         "VĂN HÓA - XÃ HỘI",

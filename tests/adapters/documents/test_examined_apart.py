@@ -8,6 +8,8 @@ from suyton.adapters import sandbox
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def file(tmp_path: Path) -> Path:

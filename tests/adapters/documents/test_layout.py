@@ -15,6 +15,8 @@ from tests.papers.decision_contents import DRAWN
 from tests.papers.earlier import EARLIER
 from tests.papers.samples import GRANT, OFFICE, long_grant, paper_content
 
+pytestmark = pytest.mark.slow
+
 MM = 72 / 25.4
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
 

@@ -13,6 +13,8 @@ from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.sandbox import MAX_CONCURRENT, MAX_WAITING, SandboxedProcess
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
+pytestmark = pytest.mark.slow
+
 SHEET = (620, 877)
 
 

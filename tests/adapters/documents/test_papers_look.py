@@ -21,6 +21,8 @@ from tests.papers.decision_contents import DRAWN, NOT_AWARDED
 from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, paper_content
 from tests.support.not_run import needs_pdfsig
 
+pytestmark = pytest.mark.slow
+
 SYLLABLES = (
     "Nguyễn Thị Phượng Huyền Đỗ Quốc Khánh Trần Ngọc Ẩn Lưỡng Nghĩa Tuyết Uyên Ưng Ỷ Lan Ông Bà "
     "Vũ Đức Thắng Hoàng Giáng Hương Quỳnh Như Xuyến Diễm Kiều Bích Ngọ Ửng Ằng Ợt Ễnh"

@@ -16,6 +16,8 @@ from tests.adapters.documents.samples import RENDERER, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
 from tests.papers.samples import AT, CANCEL, CORRECT, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES
 
+pytestmark = pytest.mark.slow
+
 PUBLIC_URL, CODE = "https://thidua.example.vn", "0JKMNPQRSTVW"
 SAYS = "https://thidua.example.vn/verify/0JKMNPQRSTVW"
 OFFICE_SCANNER, COARSE_FAX = 150, 100

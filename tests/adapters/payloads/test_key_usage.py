@@ -39,7 +39,7 @@ def subscribe(database, keys):
     database.subscriptions.apply_request(case, request, "key", now, load_rule_packs().packs()[-1])
 
 
-@pytest.mark.proof
+@pytest.mark.slow
 async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, sqlite_url, tmp_path, capsys):
     file = tmp_path / "keys"
     unused = create_key_file(file)

@@ -16,6 +16,8 @@ from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 ASSIGNMENT_BODY = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1), "valid_to": format_days_ahead(30)}
 
 

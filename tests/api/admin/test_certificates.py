@@ -14,6 +14,8 @@ from tests.fixtures.province import actor
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, government_chain
 
+pytestmark = pytest.mark.slow
+
 
 def _pem(issued: Issued) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()

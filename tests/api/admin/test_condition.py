@@ -35,6 +35,8 @@ from tests.support.not_run import needs_postgresql
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 NOW = datetime.now(UTC)
 SIGNER = "Chứng thư của văn phòng"
 

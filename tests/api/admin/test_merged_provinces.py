@@ -21,6 +21,8 @@ from tests.api.caught import caught
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
 
+pytestmark = pytest.mark.slow
+
 MERGED_ON = date(2025, 7, 1)
 AFTER = datetime(2025, 7, 2, 9, tzinfo=HANOI)
 CAO_BANG = Path(__file__).parents[2] / "pages" / "cao_bang.toml"

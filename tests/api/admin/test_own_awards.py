@@ -15,6 +15,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import SECRET
 
+pytestmark = pytest.mark.slow
+
 RULES = "/provinces/bac-kan/rules"
 SOURCE = {"source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True}
 NAME = "=Sao <b>{x}</b> #v(9)"

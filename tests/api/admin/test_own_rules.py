@@ -10,6 +10,8 @@ from suyton.domain.authority import Role
 from tests.api.admin.test_merged_provinces import CAO_BANG
 from tests.api.callers import Json, read_problem, sign_in_client
 
+pytestmark = pytest.mark.slow
+
 HERE = "/provinces/bac-kan"
 QUORUM: Json = {
     "rule": "council_ballot.quorum",

@@ -12,6 +12,8 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, read_problem, sign_in_client
 from tests.support.in_process import build_app, visit
 
+pytestmark = pytest.mark.slow
+
 NEW = {
     "name": "Tỉnh Sơn Hà",
     "standing_body_name": "Sở Nội vụ",

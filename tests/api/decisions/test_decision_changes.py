@@ -5,9 +5,13 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+import pytest
+
 from suyton.domain.calendar import HANOI
 from tests.api.callers import ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
+
+pytestmark = pytest.mark.slow
 
 STRANGERS = ("ban-dan-toc", "truong-khoi", "quan-tri", "uy-vien-01")
 MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}

@@ -2,12 +2,16 @@
 
 from datetime import datetime, timedelta
 
+import pytest
+
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
 
 UNIT = "so-khoa-hoc"
 TODAY = datetime.now(HANOI).date()

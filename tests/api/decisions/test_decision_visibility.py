@@ -22,6 +22,8 @@ from tests.factories.held_files import HeldFiles
 from tests.fixtures.province import load_rule_packs
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 DAY = NOW.astimezone(HANOI).date()
 ANNULLED, REPLACED, CURRENT = (replace(PAPER, sha256=letter * 64) for letter in "cde")
 SECRETS = ("SECRET", "Bí Mật", "so-y-te", "cao-dang")

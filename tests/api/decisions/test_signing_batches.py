@@ -11,6 +11,8 @@ from tests.fixtures.service import Service
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 
+pytestmark = pytest.mark.slow
+
 
 async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
     """Submit one draft to each of these signers.

@@ -23,7 +23,7 @@ from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET, bound_to, build_plain_pdf
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 
-pytestmark = pytest.mark.timeout(300)
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 
 MODE = "/provinces/bac-kan/signing"
 CERTIFIED, UNCERTIFIED, CLERK = "pho-chu-tich", "chu-tich", "van-thu"

@@ -15,6 +15,8 @@ from tests.pages.page_reading import FormRead, PageRead, open_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET
 
+pytestmark = pytest.mark.slow
+
 KINDS = ["collective"] * 2 + ["enterprise"] + ["individual"] * 3 + ["household"]
 PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 

@@ -19,6 +19,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 from tests.support.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 SIGNER, CHAIRMAN = "Vi Thị Hoài An", "Lường Minh Khải"
 NUMBERS = count(3217, 10)
 

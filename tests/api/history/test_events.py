@@ -17,6 +17,8 @@ from tests.factories.databases import set_up_province
 from tests.fixtures.browser import served
 from tests.support.in_process import build_app
 
+pytestmark = pytest.mark.slow
+
 UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")
 """The one in the middle belongs to another bloc than the cases."""
 

@@ -3,8 +3,12 @@
 from datetime import datetime
 from unicodedata import normalize
 
+import pytest
+
 from suyton.domain.calendar import HANOI
 from tests.api.callers import ApiClient, read_problem, sign_in_client
+
+pytestmark = pytest.mark.slow
 
 UNIT = "so-thong-tin"
 TODAY = datetime.now(HANOI).date()

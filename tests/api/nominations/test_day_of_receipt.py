@@ -1,6 +1,10 @@
 """The real day of receipt decides which rule pack applies, through the whole service."""
 
+import pytest
+
 from tests.api.callers import format_days_ahead, read_problem, sign_in_client
+
+pytestmark = pytest.mark.slow
 
 UNIT = "so-thong-tin"
 

@@ -1,11 +1,14 @@
 """One form acts on many cases through the whole service, and each gets its own audit entry."""
 
 import httpx
+import pytest
 
 from tests.api.callers import sign_in_client
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
+
+pytestmark = pytest.mark.slow
 
 UNITS = ("so-khoa-hoc", "bao-hiem")
 

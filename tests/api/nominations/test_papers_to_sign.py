@@ -19,6 +19,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 PROPOSAL_BODY = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
 

@@ -2,8 +2,12 @@
 
 from datetime import datetime
 
+import pytest
+
 from suyton.domain.calendar import HANOI
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
+
+pytestmark = pytest.mark.slow
 
 YEAR = datetime.now(HANOI).year
 PERSON = "hoang-thi-b"

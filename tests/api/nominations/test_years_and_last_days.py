@@ -17,6 +17,8 @@ from tests.domain import cases
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 RULES = "/provinces/bac-kan/rules"
 SOURCE = {"source": "Quyết định 86/2026/QĐ-UBND Điều 6", "is_checked": True}
 FILE = f"""

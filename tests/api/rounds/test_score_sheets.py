@@ -13,6 +13,8 @@ from tests.fixtures.service import Service
 from tests.pages.files import saved
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 ROUND = "/rounds/2023.kinh-te"
 LEADER, DEPUTY, UNIT, OTHER = "so-tai-chinh", "so-xay-dung", "so-nong-nghiep", "so-cong-thuong"
 CRITERIA: list[Json] = [

@@ -22,6 +22,8 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from workflows.base.recovery import RecoverableWorkflow
 from workflows.messages import UnknownAct
 
+pytestmark = pytest.mark.slow
+
 NOW = datetime(2023, 12, 1, 8, tzinfo=UTC)
 
 

@@ -17,6 +17,8 @@ from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
 
+pytestmark = pytest.mark.slow
+
 A = NominationAct
 UNIT = "ban-dan-toc"
 
@@ -41,7 +43,6 @@ def waits(monkeypatch):
     return begun
 
 
-@pytest.mark.proof
 async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(service, caller, waits, monkeypatch):
     held = HeldSignals({A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, A.AWARD, A.CANCEL})
     held.install(monkeypatch)

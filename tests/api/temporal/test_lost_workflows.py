@@ -18,6 +18,8 @@ from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import FLAG, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 
+pytestmark = pytest.mark.slow
+
 UNITS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
 MORE_TIME = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}
 

@@ -1,9 +1,13 @@
 """Without Temporal, queries and voting work, and acts can be retried with the same key."""
 
+import pytest
+
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.support.in_process import build_app, visit
+
+pytestmark = pytest.mark.slow
 
 YEAR = 2021
 OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}

@@ -1,12 +1,15 @@
 """The administrator's page of certificates."""
 
 import httpx
+import pytest
 
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import Authority, pack
 from tests.support.papers.plain_papers import SECRET, bind_plain, signed_by
+
+pytestmark = pytest.mark.slow
 
 
 async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):

@@ -2,11 +2,14 @@
 
 import re
 
+import pytest
 from sqlalchemy import text
 
 from suyton.domain.consistency import remedies
 from suyton.version import VERSION
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 
 async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor):

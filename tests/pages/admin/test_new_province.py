@@ -6,6 +6,7 @@ from io import BytesIO
 from string import ascii_uppercase
 from urllib.parse import urlsplit
 
+import pytest
 from openpyxl import load_workbook
 from playwright.async_api import Page
 
@@ -18,7 +19,7 @@ from tests.pages.files import saved
 from tests.pages.hands import Hand, format_days_ahead
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 PASSWORD = "con mèo ngủ trên mái nhà"

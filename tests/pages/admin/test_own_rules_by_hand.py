@@ -8,6 +8,8 @@ from tests.pages.decisions.test_decisions_by_hand import AWARD, propose
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
 
 

@@ -18,6 +18,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
 from tests.support.papers.plain_papers import plain_paperwork
 
+pytestmark = pytest.mark.slow
+
 API, NO_SERVER = "/api/v1", "127.0.0.1:1"
 CASE = "nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 ROUND = "rounds/2023.vhxh"

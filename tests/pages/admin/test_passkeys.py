@@ -17,7 +17,7 @@ from tests.pages.signing_in import send_password
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 DEVICE = {
     "protocol": "ctap2",

@@ -15,6 +15,8 @@ from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 from tests.support.papers.paper_sources import rendered_papers
 
+pytestmark = pytest.mark.slow
+
 PAGE = "/provinces/bac-kan"
 NAME = "Ban Thi đua - Khen thưởng"
 PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
@@ -30,6 +32,7 @@ async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -
         yield url
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(browser, site):
     draft = "/decisions/d-1"

@@ -7,6 +7,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check_page_is_whole
 
+pytestmark = pytest.mark.slow
+
 EDITIONS = load_rule_packs().list_editions()
 URLS = [
     "/rules",

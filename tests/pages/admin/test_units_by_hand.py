@@ -13,7 +13,7 @@ from tests.pages.hands import open_browser_as
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 CASE = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
 ISSUED = "/decisions/d-0"

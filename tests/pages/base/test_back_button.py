@@ -6,7 +6,7 @@ from tests.fixtures.browser import window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 CASE = "/nominations/2023.vhxh.so-van-hoa.provincial_certificate_of_merit/history"
 

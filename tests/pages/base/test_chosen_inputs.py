@@ -32,6 +32,8 @@ from tests.pages.voting.test_paper_counts import pass_on_results
 from tests.support.invariants import list_violations
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 TODAY = datetime.now(HANOI).date()
 YEAR = TODAY.year
 DECEMBER = f"{YEAR - 1}-12-20"

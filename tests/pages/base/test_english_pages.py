@@ -14,6 +14,8 @@ from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in
 from tests.pages.test_accessibility import PAGES
 
+pytestmark = pytest.mark.slow
+
 VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
 NAMES = {
     *("Suy Tôn", "Tiếng Việt", "Bắc Kạn", "Bắc Ninh", "Hà Nội", "Ninh Thuận", "Sở Nội vụ", "Sổ vàng"),

@@ -14,6 +14,8 @@ from tests.pages.signing_in import enter, open_as, sign_in
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.slow
+
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 """It is being appraised."""
 
@@ -31,6 +33,7 @@ async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
         yield opened
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, registrar):
     await page.goto(f"/nominations/{CASE}")
@@ -50,6 +53,7 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
     assert await reason.input_value() == "Thiếu biên bản"
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
     is_warning = "!dispatchEvent(new Event('beforeunload', {cancelable: true}))"
@@ -61,6 +65,7 @@ async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
     assert await page.evaluate(is_warning)
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
     case = registrar.database.records.get_nomination(CASE)
@@ -74,6 +79,7 @@ async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
     await expect(waiting).not_to_have_text(before)
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_the_keys_that_are_listed_do_what_they_say(page):
     await page.keyboard.press("?")

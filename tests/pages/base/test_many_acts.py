@@ -18,6 +18,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 NOW = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
 OFFICER = Actor("so-noi-vu", "Sở Nội vụ")
 RETURN = ReturnForSupplement(OFFICER, "Thiếu biên bản")

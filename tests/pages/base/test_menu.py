@@ -9,6 +9,8 @@ from api.pages.base.menu import build_menu
 from suyton.domain.authority import Actor, Appointment, Role
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 NOW = datetime.now(UTC)
 
 

@@ -10,6 +10,8 @@ from tests.pages.files import saved
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 UNIT = "ban-dan-toc"
 MEDAL = f"/proposals?year=2024&unit_id={UNIT}&award_id=commemorative_medal&kind=long_service"
 PERSON = {"occupation": "worker", "summary": "Giỏi", "subject_kind": "individual"}

@@ -16,6 +16,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 CHANGED = "dữ liệu đã thay đổi sau lần xem trước"
 SOURCE = {"source": "Quyết định 12/2026/QĐ-UBND Điều 5"}
 

@@ -4,6 +4,8 @@ import pytest
 
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("asked", "language"),

@@ -6,6 +6,8 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.pages.nominations.test_casework import CASE
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 
 async def test_the_secretary_is_led_to_convene_the_council(visitor):
     secretary = await sign_in_client(visitor, "thu-ky")

@@ -11,6 +11,8 @@ from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import LOGINS
 
+pytestmark = pytest.mark.slow
+
 
 async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Response]:
     """Follow redirects as a browser does, keeping the URL's fragment."""

@@ -12,7 +12,7 @@ from tests.pages.signing_in import enter
 from tests.support.hall import Hall, open_hall
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 VOTER = "so-y-te"
 

@@ -23,6 +23,8 @@ from tests.factories.people_office import PeopleOffice
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as, sign_in
 
+pytestmark = pytest.mark.slow
+
 HUONG = "Nguyễn Thị Hương"
 FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
 SECOND = f"{HUONG}, Điều dưỡng, Sở Y tế (Cá nhân thứ 3 trong danh sách)"

@@ -13,6 +13,8 @@ from suyton.demo.stories.council_story import KEY_PASSWORD
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 AWARD = "provincial_certificate_of_merit"
 YEAR = datetime.now(UTC).year
 UNITS = {"so-y-te": "Sở Y tế", "so-khoa-hoc": "Sở Khoa học và Công nghệ"}

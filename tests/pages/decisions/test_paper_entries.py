@@ -20,6 +20,8 @@ from tests.support.papers.paper_sources import rendered_papers
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 from tests.support.waiting import wait_until
 
+pytestmark = [pytest.mark.slow, pytest.mark.longest]
+
 WHY = {"reason": "Ghi nhầm dự thảo"}
 PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
 """1.5 times the two base wages below, rounded up to ten thousand."""
@@ -271,7 +273,6 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     assert read_problem(refused) == (409, "not_on_paper")
 
 
-@pytest.mark.proof
 async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody_else(office):
     grant, (first,) = await office.draft("Hà Thị Sáu")
     await office.issue(grant)
@@ -302,7 +303,6 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     await do_act(office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
 
 
-@pytest.mark.proof
 async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(site, office):
     grant, (case,) = await office.draft("Hà Văn Chín")
     await office.issue(grant)
@@ -320,7 +320,6 @@ async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(site, 
     await do_act(office.signer, f"/decisions/{late}/sending-back", WHY)
 
 
-@pytest.mark.proof
 async def test_a_substitute_cannot_draft_for_her_own_signature(office):
     draft, cases = await office.draft("Hà Văn Mười")
     await do_act(office.signer, f"{draft}/sending-back", WHY)

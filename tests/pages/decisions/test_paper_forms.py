@@ -19,6 +19,8 @@ from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as, sign_in
 
+pytestmark = pytest.mark.slow
+
 UNITS = ("so-y-te", "ban-dan-toc", "so-nong-nghiep")
 BALLOT = "2024.kinh-te.forms"
 

@@ -23,6 +23,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.paper_sources import paper_sources
 
+pytestmark = pytest.mark.slow
+
 API = "/api/v1"
 WORDING = Wording.load()
 ROUND, TIED_ROUND, VOTING_ROUND = "2023.vhxh", "2024.noi-chinh", "2024.kinh-te"

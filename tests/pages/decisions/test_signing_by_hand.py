@@ -8,6 +8,8 @@ from tests.api.decisions.test_signing_batches import drafted
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 
 @needs_chromium
 @pytest.mark.timeout(120)

@@ -16,6 +16,8 @@ from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 
+pytestmark = pytest.mark.slow
+
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 OTHERS = f"2023.vhxh.so-y-te.{MERIT}"
 

@@ -16,6 +16,8 @@ from tests.factories.people_office import NAME, PeopleOffice
 from tests.pages.page_reading import csrf_of, open_page, read_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 
 async def ask_history(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, list[str]], str]:
     """Return the URL that a question leads to, and the page that answers it."""

@@ -14,6 +14,8 @@ from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.support.tampering import unguarded
 
+pytestmark = pytest.mark.slow
+
 AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}/history"
 IN_APPRAISAL = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}/history"
 SIGNER, CLERK = "Vi Thị Hoài An", "Triệu Thị Nga"

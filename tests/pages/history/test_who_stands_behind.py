@@ -16,6 +16,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.statements import sent_to
 
+pytestmark = pytest.mark.slow
+
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 SIGNER = "Vi Thị Hoài An"
 

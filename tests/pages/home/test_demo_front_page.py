@@ -14,6 +14,8 @@ from tests.fixtures.province import PASSWORD
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 IN_A_ROUND = f"2023.vhxh.so-van-hoa.{MERIT}"
 IN_APPRAISAL = f"/nominations/{IN_A_ROUND}"
 

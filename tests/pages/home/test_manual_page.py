@@ -6,6 +6,8 @@ from api.web.api_reference import GROUPS, WHOLE_ROUTE
 from tests.api.callers import API
 from tests.pages.page_reading import read_page
 
+pytestmark = pytest.mark.slow
+
 HEAVIEST = 250_000
 
 

@@ -2,6 +2,7 @@
 
 import json
 
+import pytest
 from jsonschema import Draft202012Validator
 from openapi_spec_validator import validate
 
@@ -13,6 +14,8 @@ from tests.architecture.source import ROOT
 from tests.fixtures.browser import window
 from tests.fixtures.province import PASSWORD
 from tests.support.not_run import needs_chromium
+
+pytestmark = pytest.mark.slow
 
 
 def list_operations(document):

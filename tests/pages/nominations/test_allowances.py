@@ -13,6 +13,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.pages.test_pages_render import check_page_is_whole
 
+pytestmark = pytest.mark.slow
+
 YEAR = get_this_year()
 MERIT, UNIT = "provincial_certificate_of_merit", "so-y-te"
 HEADINGS = "Họ và tên\tChức vụ\tHình thức\tThành tích"

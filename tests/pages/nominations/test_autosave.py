@@ -53,6 +53,7 @@ async def choose_files(page: Page, field: str, **contents: bytes) -> None:
     await page.locator(f'[name="{field}"]').set_input_files(files)  # type: ignore[arg-type]
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_drafts):
     posts: asyncio.Queue[None] = asyncio.Queue()
@@ -75,6 +76,7 @@ async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_
     assert "Cứu người" in await page.locator("[name=merit]").input_value(), "the last answer is shown"
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(page, list_drafts):
     await page.locator("[name=summary]").click()  # a browser warns only somebody who has used the page
@@ -95,6 +97,7 @@ async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(pag
     assert (dict(draft.typed)["summary"], [one.name for one in draft.papers]) == ("Bản sau", ["report.pdf"])
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_a_save_whose_answer_is_lost_is_no_conflict_and_a_lost_session_is_no_save(page, list_drafts):
     async def lose_answer(route: Route) -> None:
@@ -115,6 +118,7 @@ async def test_a_save_whose_answer_is_lost_is_no_conflict_and_a_lost_session_is_
     assert "summary" in await page.locator("[name=unsent]").input_value()
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_drafts):
     await type_into(page, "summary", "Bản đầu")
@@ -134,6 +138,7 @@ async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_
     assert {"summary": "Bản đầu", "post": "Bác sĩ"}.items() <= dict(list_drafts()[0].typed).items()
 
 
+@pytest.mark.exhaustive
 @needs_chromium
 async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page, list_drafts):
     await choose_files(page, REPORT, empty=b"", first=build_plain_pdf())

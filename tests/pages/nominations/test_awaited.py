@@ -13,6 +13,8 @@ from tests.api.callers import sign_in_client
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 
+pytestmark = pytest.mark.slow
+
 _A = NominationAct
 _S = NominationStage
 OPEN = {

@@ -28,6 +28,8 @@ from tests.pages.decisions.test_briefing import change_state
 from tests.pages.signing_in import open_as
 from tests.support.tampering import unguarded
 
+pytestmark = pytest.mark.slow
+
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 TO_SIGN = f"2023.vhxh.so-giao-duc.{MERIT}"
 ON_BALLOT = f"2023.vhxh.ban-dan-toc.{MERIT}"

@@ -14,6 +14,8 @@ from tests.factories.populated import MERIT, TO_REPORT
 from tests.factories.registrar import PAPER, pack_of
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 SUMMARY = "Năm 2023 xóa 150 nhà tạm, mở 12 lớp học nghề cho 480 người, đưa nước sạch về 9 thôn vùng cao của huyện."
 HINT = "Nên đối chiếu"
 

@@ -1,8 +1,12 @@
 """Wherever a due date is shown, the clause it rests on stands beside it."""
 
+import pytest
+
 from tests.fixtures.province import load_rule_packs
 from tests.pages.nominations.test_case_page import text
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 BOOK = load_rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = BOOK.appraisal_limit_working_days.citation.source

@@ -8,6 +8,8 @@ from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 IN_BALLOT = f"2024.kinh-te.so-xay-dung.{MERIT}"
 IN_BLOC = f"2024.vhxh.ban-dan-toc.{FLAG}"
 

@@ -1,9 +1,13 @@
 """A case on hold shows the hold and who can end it, but the unit does not learn who denounced it."""
 
+import pytest
+
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.requests import OpenHold
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 PAGE, JSON = f"/nominations/{CASE}", f"/api/v1/nominations/{CASE}"

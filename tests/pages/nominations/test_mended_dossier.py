@@ -10,6 +10,8 @@ from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.factories.blanks import MERIT
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 REPORT, LETTER = "achievement_report", "submission_letter"
 
 

@@ -2,10 +2,14 @@
 
 from dataclasses import replace
 
+import pytest
+
 from suyton.domain.nomination.requests import PassAppraisal
 from suyton.domain.rules.terms import Station
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
+
+pytestmark = pytest.mark.slow
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 BODY = "Ban Thường vụ Tỉnh ủy"

@@ -3,10 +3,13 @@
 import io
 
 import pypdf
+import pytest
 
 from suyton.domain.nomination.procedure import NominationAct
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.signing_in import open_as, sign_in
+
+pytestmark = pytest.mark.slow
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"

@@ -82,6 +82,7 @@ async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor,
     assert (await appraiser.read(url))["answer"] == "eligible"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("field", "value"),
     [("merit", "a" * 251), ("merit", "Giỏi 🎉"), ("fact:initiative:name", "Cầu tạm"), ("fact:share:x:2024:value", "9")],
@@ -98,6 +99,7 @@ async def test_a_refusal_records_nothing_and_keeps_what_was_typed(visitor, propo
     assert len(again.fields["kept"]) == sum(name.startswith("paper:") for name in form.fields)
 
 
+@pytest.mark.slow
 async def test_an_unchanged_citation_follows_the_form(visitor):
     url = await find_form_url(visitor, "Lò Thị Na")
     form = (await open_page(visitor, url)).form("propose")
@@ -127,6 +129,7 @@ async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, propose
     assert (await open_page(visitor, left.place)).form("propose").value("subject_name") == "Trần Văn Một"
 
 
+@pytest.mark.slow
 async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
     unit = await sign_in_client(visitor, UNIT)
     body = await unit.sudden_proposal(UNIT, "Chở đò")
@@ -145,6 +148,7 @@ async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, p
         resubmit("a" * 251)
 
 
+@pytest.mark.slow
 async def test_a_nomination_from_a_movement_has_its_result_and_dates(visitor, populated):
     movements = populated.database.movements
     movement = movements.get_movement("chuyen-doi-so-2026-2030")
@@ -156,6 +160,7 @@ async def test_a_nomination_from_a_movement_has_its_result_and_dates(visitor, po
     assert "120 thủ tục trực tuyến. Đạt 110%" in form.untouched["summary"][0]
 
 
+@pytest.mark.slow
 async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
     start = await open_as(visitor, UNIT, "/proposals")
     occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "long_service" in one)
@@ -163,6 +168,7 @@ async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
     assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()
 
 
+@pytest.mark.slow
 async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visitor, populated):
     url = await find_form_url(visitor, "Lò Văn Đổi")
     form = (await open_page(visitor, url)).form("propose")
@@ -175,6 +181,7 @@ async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visit
     assert "a.pdf" in answer.text
 
 
+@pytest.mark.slow
 async def test_a_unit_is_offered_no_hamlets_title_and_told_what_waits_for_its_bloc(visitor):
     start = await open_as(visitor, UNIT, "/proposals")
     occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "merit" in one)
@@ -185,12 +192,14 @@ async def test_a_unit_is_offered_no_hamlets_title_and_told_what_waits_for_its_bl
     assert re.search("Chỉ xét qua khối thi đua.*Bằng khen", fitting)
 
 
+@pytest.mark.slow
 async def test_no_verdict_is_given_before_a_name(visitor):
     url = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden&subject_kind=individual"
     assert "Chưa đủ căn cứ để kết luận" not in (await open_as(visitor, UNIT, url)).words
     assert "Chưa đủ căn cứ để kết luận" in (await open_page(visitor, f"{url}&subject_name=Lò Văn Tên")).words
 
 
+@pytest.mark.slow
 async def test_an_unclear_rescue_may_be_sent_and_is_not_dated_to_the_whole_year(visitor, proposed):
     form = (await open_page(visitor, await find_form_url(visitor, "Lò Văn Ngày"))).form("propose")
     review = read_page((await send_form(visitor, form, {})).text)

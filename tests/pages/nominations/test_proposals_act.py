@@ -16,6 +16,8 @@ from tests.pages.page_reading import FormRead, open_page, read_page, send, witho
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 UNIT = "ban-dan-toc"
 
 

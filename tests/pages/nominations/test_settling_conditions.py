@@ -15,6 +15,8 @@ from tests.factories.registrar import PAPER
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 CASE = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}"
 
 

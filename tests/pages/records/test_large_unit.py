@@ -18,6 +18,8 @@ from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 UNIT, PEOPLE, TITLE = "so-y-te", 160, "grassroots_emulation_fighter"
 YEAR = get_this_year()
 

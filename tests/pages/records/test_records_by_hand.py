@@ -1,9 +1,11 @@
 """A fact by hand, in a real browser: declared by the unit, found among tasks, confirmed, counted."""
 
+import pytest
+
 from tests.pages.hands import open_browser_as
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 UNIT = "so-lao-dong"
 

@@ -2,9 +2,13 @@
 
 from datetime import date
 
+import pytest
+
 from suyton.domain.record.record import Discipline
 from tests.pages.page_reading import FormRead, PageRead, read_page
 from tests.pages.signing_in import open_as, sign_in
+
+pytestmark = pytest.mark.slow
 
 RECORD = "/subjects/ban-dan-toc"
 

@@ -14,6 +14,8 @@ from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check_page_is_whole
 
+pytestmark = pytest.mark.slow
+
 GROUND = "collective_two_years"
 CHOSEN = {"award_id": MERIT, "subject_kind": "collective", "kind": "merit", "year": "2024"}
 GOOD = {

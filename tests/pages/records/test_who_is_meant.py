@@ -20,6 +20,8 @@ from tests.pages.features.history_import.test_history_import import Site, paste
 from tests.pages.signing_in import open_as
 from tests.support.in_process import visit
 
+pytestmark = pytest.mark.slow
+
 NAMES = (
     f"Mã Thị {name}" for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen", "Hồng", "Ly", "Na", "Mơ", "Lê")
 )

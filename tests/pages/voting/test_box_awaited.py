@@ -9,6 +9,8 @@ from suyton.domain.sitting.requests import OpenItem
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.form_requests import SOON_UTC
 
+pytestmark = pytest.mark.slow
+
 
 def of_a_bloc(registrar):
     round_ = replace(registrar.database.records.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")

@@ -13,6 +13,8 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import open_as
 
+pytestmark = pytest.mark.slow
+
 POINTS = {"van-phong": (50, 28, 10), "thanh-tra": (55, 25, 10), "so-tu-phap": (40, 30, 10)}
 HERE = "/rounds/2022.noi-chinh/criteria"
 

@@ -1,10 +1,14 @@
 """The pages let the office remove an entered opinion, and its member replace it."""
 
+import pytest
+
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
 from tests.domain.cases import build_document
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
+
+pytestmark = pytest.mark.slow
 
 
 async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, recorded):

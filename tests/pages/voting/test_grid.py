@@ -11,7 +11,7 @@ from tests.fixtures.browser import served, window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 PASTE = """(field, text) => {
   const clipboardData = new DataTransfer();

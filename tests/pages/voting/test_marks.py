@@ -8,7 +8,7 @@ from tests.pages.signing_in import enter
 from tests.support.hall import open_hall
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 
 @pytest.fixture

@@ -21,6 +21,8 @@ from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
+pytestmark = pytest.mark.slow
+
 LEADER = "truong-khoi"
 
 

@@ -12,6 +12,8 @@ from tests.pages.files import saved
 from tests.pages.hands import Hand, format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 ROUND = "2022.noi-chinh"
 LEADER, UNIT, CHECKER = "van-phong", "thanh-tra", "so-tu-phap"
 SHEET = f"/rounds/{ROUND}/sheets/{UNIT}"

@@ -9,6 +9,8 @@ from suyton.domain.ballot.ballot import Choice
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 
+pytestmark = pytest.mark.slow
+
 BLOC_BALLOT = "/ballots/2024.kinh-te.b1"
 COUNTED = {"tied", "concluded", "reported"}
 AWAITED = r"Đang chờ 3/4 đơn vị đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."

@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, LineResult, tally_ballot
 from suyton.domain.decision import decision
@@ -18,6 +20,8 @@ from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import open_page, send
 from tests.pages.signing_in import open_as
+
+pytestmark = pytest.mark.slow
 
 REPORTED = "/rounds/2023.vhxh"
 

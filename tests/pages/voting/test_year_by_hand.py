@@ -6,6 +6,8 @@ from suyton.domain.units.organisation import BlocYear
 from tests.pages.hands import format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
+pytestmark = pytest.mark.exhaustive
+
 ROUND = "/rounds/2025.noi-chinh"
 UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 

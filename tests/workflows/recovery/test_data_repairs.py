@@ -21,6 +21,8 @@ from tests.fixtures.temporal import running_dev_server
 from tests.paths.decision import create_awarded_nomination
 from tests.support.invariants import assert_invariants_hold, list_violations
 
+pytestmark = pytest.mark.slow
+
 CANCELLING = {
     "kind": DecisionKind.CANCEL,
     "explanation": "Kết luận thanh tra",

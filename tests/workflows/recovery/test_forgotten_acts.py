@@ -23,6 +23,8 @@ from tests.support.waiting import wait_until
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from workflows.messages import UnknownAct
 
+pytestmark = pytest.mark.slow
+
 
 async def test_a_forgotten_signature_still_reaches_every_recipient(office):
     one, other = nominations = await office.create_nominations_at(2, "awaiting_decision")

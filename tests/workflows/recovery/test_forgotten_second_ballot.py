@@ -8,6 +8,8 @@ from suyton.domain.rules.terms import TieRule
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.case_driver import UNITS
 
+pytestmark = pytest.mark.slow
+
 
 async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office):
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)

@@ -18,6 +18,8 @@ from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.cli.repair import format_repair_report
 from suyton.domain.rules.terms import Station
 
+pytestmark = pytest.mark.slow
+
 CHAIN = "nomination:a"
 
 

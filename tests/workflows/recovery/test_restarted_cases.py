@@ -42,6 +42,8 @@ from tests.support.servers.processes import copy_in_use, processes, put_back, te
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import count_notices
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 async def dev_server() -> AsyncIterator[WorkflowEnvironment]:

@@ -26,6 +26,8 @@ from tests.workflows.recovery.test_forgotten_acts import rebuild
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.nomination import NominationWorkflow
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def dev_server():

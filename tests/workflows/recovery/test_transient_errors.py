@@ -20,6 +20,8 @@ from tests.support.waiting import wait_until
 from tests.workflows.test_real_papers import signing_office  # noqa: F401
 from workflows.messages import ResumeRequest
 
+pytestmark = pytest.mark.slow
+
 
 def full(*_: object) -> object:
     raise StoreFull

@@ -11,6 +11,8 @@ from suyton.domain.sitting.requests import RecordDiffering
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST
 
+pytestmark = pytest.mark.slow
+
 BEYOND_TIME = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 

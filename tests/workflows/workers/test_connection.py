@@ -12,6 +12,8 @@ from suyton.adapters.temporal.connection import connect_from_settings
 from tests.fixtures.service import build_test_settings
 from tests.support.papers.pki import Authority
 
+pytestmark = pytest.mark.slow
+
 
 async def test_a_key_never_goes_out_in_the_clear(tmp_path):
     received: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()

@@ -9,6 +9,8 @@ from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.workflows.workers.test_rules_by_hash import ENCRYPTING, speaking
 
+pytestmark = pytest.mark.slow
+
 REASON = "Đang thanh tra"
 
 

@@ -12,6 +12,8 @@ from workflows.decision import DecisionWorkflow
 from workflows.nomination import NominationWorkflow
 from workflows.sitting import SittingWorkflow
 
+pytestmark = pytest.mark.slow
+
 
 @asynccontextmanager
 async def old_worker(office):

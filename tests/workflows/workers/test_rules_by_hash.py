@@ -24,6 +24,8 @@ from tests.support.case_driver import UNITS
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
+pytestmark = pytest.mark.slow
+
 ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
 CASE = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
 

@@ -11,8 +11,9 @@ from tests.fixtures.offices import run_office
 from tests.support.waiting import wait_until
 from worker import WORKFLOW_TASKS
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.proof
+
 async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqlite_database, monkeypatch):
     assert sqlite_database.connections > WORKFLOW_TASKS, "else the threads would be the limit"
     units, route = [f"u{number}" for number in range(32)], (Station.APPRAISAL, Station.DECISION)

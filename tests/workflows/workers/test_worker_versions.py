@@ -20,6 +20,8 @@ from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
 
+pytestmark = pytest.mark.slow
+
 
 async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:
     """A worker of its own process, as far as Temporal can see."""

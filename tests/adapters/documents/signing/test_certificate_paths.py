@@ -12,6 +12,8 @@ from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, catch_refusal_code
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
 
+pytestmark = pytest.mark.slow
+
 YESTERDAY = AT - timedelta(days=1)
 
 

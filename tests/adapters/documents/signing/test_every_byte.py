@@ -19,6 +19,8 @@ from suyton.adapters.documents.signing import checker
 from suyton.domain.decision.signing import Examination
 from tests.adapters.documents.signing.kit import SigningKit
 
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
 SEED = 20240105
 STRUCTURE = re.compile(
     rb"%PDF-1\.\d|/ByteRange *\[[^\]]*\]|/Contents <|/SubFilter[^/]*/[\w.]+|/V \d+|/AcroForm[^/]*"

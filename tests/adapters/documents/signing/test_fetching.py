@@ -25,6 +25,8 @@ from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
 from tests.support.papers.time_stamps import time_stamps
 
+pytestmark = pytest.mark.slow
+
 HOUR = timedelta(hours=1)
 
 

@@ -26,6 +26,8 @@ from tests.adapters.documents.signing.kit import (
 from tests.support.papers.pki import write_trust
 from tests.support.papers.time_stamps import TimeStamps, time_stamps
 
+pytestmark = pytest.mark.slow
+
 STAMPED_AT = AT + timedelta(seconds=20)
 WITH_TIME = [PadesLevel.TIME, PadesLevel.LONG_TERM, PadesLevel.ARCHIVE]
 

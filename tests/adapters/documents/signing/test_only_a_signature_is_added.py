@@ -27,6 +27,8 @@ from tests.adapters.documents.signing.kit import (
     render_decision,
 )
 
+pytestmark = pytest.mark.slow
+
 Box = tuple[float, float, float, float]
 PREPARED = render_decision().places[SIGNATURE]
 FREE = FieldPosition(1, 20, 5, 60, 10)

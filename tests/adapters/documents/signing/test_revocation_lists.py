@@ -11,6 +11,8 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.adapters.documents.signing.kit import AT, OFFICE, SECRET
 from tests.support.papers.pki import VALID_FROM
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def parsed(monkeypatch):

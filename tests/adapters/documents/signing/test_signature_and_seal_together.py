@@ -33,6 +33,8 @@ from tests.adapters.documents.signing.test_only_a_signature_is_added import (
     with_a_note,
 )
 
+pytestmark = pytest.mark.slow
+
 PLACES = render_decision().places
 OVER_THE_TEXT = FieldPosition(1, 30, 150, 150, 40)
 

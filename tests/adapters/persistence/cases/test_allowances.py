@@ -208,6 +208,7 @@ def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(of
     assert office.count_use(case) == [(1, 2)]
 
 
+@pytest.mark.slow
 def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
     office = Office.begin(database)
     office.use_rules(FIGHTER, number=1, **PER_UNIT)

@@ -19,7 +19,7 @@ from tests.adapters.persistence.plain_sql import read_column
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import MINUTES, Registrar
 
-pytestmark = pytest.mark.proof
+pytestmark = pytest.mark.slow
 
 
 class Bloc:

@@ -20,6 +20,8 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
 from tests.adapters.persistence.samples import NOW, build_officer
 
+pytestmark = pytest.mark.slow
+
 # Without a quorum rule, so that the box is opened however early the closing comes.
 RULE = AwardBallotRule(samples.FLAG, replace(samples.RULE, quorum=Ratio(0, 1)))
 BALLOT = replace(samples.unit_ballot(voters=800), rules=(RULE,))

@@ -114,6 +114,7 @@ def _signed(database: Database, place: int) -> Step[Decision]:
     return to_be_numbered(database, draft)
 
 
+@pytest.mark.slow
 def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     numberings = [_signed(database, place) for place in range(48)]

@@ -27,6 +27,7 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
     return to_be_numbered(database, apply_request(draft, Draft(STANDING), f"{name}:draft"))
 
 
+@pytest.mark.slow
 def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     kinds = (DecisionKind.GRANT, DecisionKind.FORWARD, DecisionKind.GRANT)

@@ -24,6 +24,8 @@ from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDI
 from tests.fixtures.province import load_rule_packs
 from tests.support.tampering import copy_of, put_back, tamper
 
+pytestmark = pytest.mark.slow
+
 UNIT = "ban-dan-toc"
 NOMINATION = samples.new_nomination().chain
 BALLOT = samples.unit_ballot()

@@ -76,6 +76,7 @@ def test_a_log_without_a_key_signs_nothing(sqlite_url):
         assert list(database.log.verify_against_checkpoints()) == []
 
 
+@pytest.mark.slow
 def test_full_tiles_are_stored_and_match_the_audit_log(logged):
     signed(logged)
     propose(logged, *(f"u{number}" for number in range(HASHES_PER_TILE)))

@@ -98,6 +98,7 @@ with Database.connect(sys.argv[1]) as database:
 """
 
 
+@pytest.mark.slow
 def test_services_that_start_together_migrate_one_after_the_other(blank_url):
     command = [sys.executable, "-c", _MIGRATE, blank_url]
     started = [subprocess.Popen(command, cwd=ROOT, stderr=subprocess.PIPE) for _ in range(3)]

@@ -36,6 +36,8 @@ from tests.adapters.persistence.samples import (
 )
 from tests.fixtures.province import load_rule_packs
 
+pytestmark = pytest.mark.slow
+
 ROUND, BALLOT = samples.new_round(), samples.unit_ballot()
 UNITS = [f"u{number}" for number in range(4)]
 DAYS = 5

@@ -31,6 +31,8 @@ from tests.adapters.rules.tables.table import YEAR, awards, claim_of, get_rulebo
 from tests.domain.cases import FLAG, NOW, ballot, build_actor, build_nomination, candidate, tally_of
 from tests.support.rows import each_of
 
+pytestmark = pytest.mark.slow
+
 OVERLAYS = ("", "bac-kan", "son-ha")
 LARGEST_BODY = 100
 RANK = {Answer.NOT_ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.ELIGIBLE: 2}

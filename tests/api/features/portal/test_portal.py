@@ -18,6 +18,8 @@ from tests.fixtures.browser import served
 from tests.support.papers.plain_papers import build_plain_pdf
 from tests.support.servers.small_portal import SmallPortal
 
+pytestmark = pytest.mark.slow
+
 UNIT, STANDING = "so-cong-thuong", "so-noi-vu"
 NUMBER = "000.00.00.H03-261224-0017"
 FILE = """

@@ -17,6 +17,8 @@ from suyton.process import find_free_port
 from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app, visit
 
+pytestmark = pytest.mark.slow
+
 PUBLIC = "http://service.test"
 FILE = """
 [[provider]]

@@ -10,6 +10,8 @@ from tests.api.callers import API, ApiClient, Json, make_unique_key, read_proble
 from tests.fixtures.service import Service
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 UNIT = "so-tu-phap"
 RATING = {"kind": "rating", "content": {"year": 2024, "level": "excellent"}}
 

@@ -25,6 +25,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
+pytestmark = pytest.mark.slow
+
 HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"
 UPTAKE = f"{HERE}/uptakes/{AWAITED}"

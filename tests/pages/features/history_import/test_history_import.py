@@ -15,6 +15,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app, visit
 from tests.support.invariants import list_violations
 
+pytestmark = pytest.mark.slow
+
 HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
 ROWS = (
     "Bà Nông Thị Huệ|1985|Sở Y tế|2021|CSTĐ cơ sở|12/QĐ-SYT|15/01/2022|Sở Y tế|HTXSNV",

@@ -6,6 +6,8 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from io import BytesIO
 
+import pytest
+
 from api.features.history_import import review as history_import
 from api.features.history_import import running_checks
 from suyton.adapters.features.history_import.store import encode_batches
@@ -18,6 +20,8 @@ from tests.factories.history_imports import finish_running_imports
 from tests.pages.features.history_import.test_history_import import paste, site  # noqa: F401 (a fixture)
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
 
 PREVIEW = "/history-imports/preview"
 

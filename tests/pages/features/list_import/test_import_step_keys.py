@@ -10,6 +10,8 @@ from api.services.acts.dispatcher import Acts
 from api.services.acts.people import AccountActs
 from api.services.acts.units import UnitActs
 
+pytestmark = pytest.mark.slow
+
 YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v")}
 
 

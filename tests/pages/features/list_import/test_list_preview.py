@@ -13,6 +13,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
 
 

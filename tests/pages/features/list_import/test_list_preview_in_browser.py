@@ -1,5 +1,6 @@
 """In a real browser, the preview of twelve people is short, accessible, and works without JavaScript."""
 
+import pytest
 from playwright.async_api import expect
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
@@ -8,7 +9,7 @@ from tests.pages.signing_in import enter
 from tests.pages.test_every_role_in_turn import UNIT, Person, site  # noqa: F401 (a fixture)
 from tests.support.not_run import needs_chromium
 
-pytestmark = needs_chromium
+pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 POSTS = ["Công chức Tư pháp - Hộ tịch"] * 5 + ["Giáo viên Trường Mầm non"] * 4 + [f"Trưởng thôn {one}" for one in "ABC"]
 AWARDS = ["Bằng khen của Chủ tịch UBND tỉnh", "Bằng khen của Chủ tịch UBND tỉnh", "Lao động tiên tiến"] * 4

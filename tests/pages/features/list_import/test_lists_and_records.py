@@ -19,6 +19,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.in_process import visit
 from tests.support.papers.plain_papers import build_plain_pdf
 
+pytestmark = pytest.mark.slow
+
 YEAR = get_this_year()
 HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành tích"
 LISTS = "/lists/proposals"

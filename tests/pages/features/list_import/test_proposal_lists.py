@@ -22,6 +22,8 @@ from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 from workflows.messages import NominationCase
 
+pytestmark = pytest.mark.slow
+
 UNIT = "so-xay-dung"
 LIST = "/proposals/list?kind=merit"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"

@@ -24,6 +24,8 @@ from tests.pages.signing_in import open_as, sign_in
 from tests.support.not_run import needs_postgresql
 from tests.support.statements import sent_to
 
+pytestmark = pytest.mark.slow
+
 YEAR = datetime.now(UTC).year + 2
 """A year in which only these tests act."""
 AWARD_YEAR = 2023

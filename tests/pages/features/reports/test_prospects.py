@@ -17,6 +17,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, visit
 
+pytestmark = pytest.mark.slow
+
 UNIT, PERSON = "so-y-te", "bac-si-lan"
 YEAR = get_this_year()
 FACTS: tuple[tuple[str, Fact], ...] = (

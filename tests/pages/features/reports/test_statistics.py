@@ -10,6 +10,8 @@ from openpyxl import load_workbook
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 FIGURE = re.compile(r'<a href="(/nominations\?[^"]+)"[^>]*>(\d+)</a>')
 
 

@@ -14,6 +14,8 @@ from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
+pytestmark = pytest.mark.slow
+
 FIGURE = re.compile(r'<a href="(/nominations\?counted=[^"]+)"[^>]*>(\d+)</a>')
 YEAR = (datetime.now(HANOI) + timedelta(days=31)).year
 """Whose tables count what is decided today: a December belongs to the year that follows."""

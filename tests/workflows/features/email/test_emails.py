@@ -31,6 +31,8 @@ from tests.support.papers.plain_papers import plain_paperwork
 from worker import build_worker
 from workflows.features.email import EmailWorkflow
 
+pytestmark = pytest.mark.slow
+
 PUBLIC = "https://thidua.example.vn"
 UNIT = "ban-dan-toc"
 LONG_AGO = datetime(2026, 1, 1, tzinfo=UTC)

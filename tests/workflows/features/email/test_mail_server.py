@@ -24,6 +24,8 @@ from tests.factories.databases import set_up_province
 from tests.fixtures.service import NO_SERVER, build_test_settings
 from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
 
+pytestmark = pytest.mark.slow
+
 TODAY = date(2026, 3, 5)
 
 

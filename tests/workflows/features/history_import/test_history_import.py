@@ -24,6 +24,8 @@ from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base import options
 
+pytestmark = pytest.mark.slow
+
 BATCHES = 6
 
 

@@ -1,5 +1,6 @@
 """A schedule reports progress to the portal, and each run continues where the last one ended."""
 
+import pytest
 from temporalio.client import (
     Schedule,
     ScheduleActionExecutionStartWorkflow,
@@ -14,6 +15,8 @@ from tests.support.servers.small_portal import PlainPortal
 from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.features.portal import PortalWorkflow
+
+pytestmark = pytest.mark.slow
 
 
 async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):

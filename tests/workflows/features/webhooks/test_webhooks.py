@@ -37,6 +37,8 @@ from tests.workflows.features.history_import.test_history_import import start_im
 from worker import build_worker
 from workflows.features.webhooks import SubscriptionWorkflow
 
+pytestmark = pytest.mark.slow
+
 CLOSING = Secrets(PayloadKeys({"k1": b"1" * 32}))
 ADMINISTRATOR = samples.build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 
