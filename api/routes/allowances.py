@@ -4,6 +4,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query
 
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerProvince, CallerVisibility, get_year_or_default
 from api.schemas import examples
 from api.schemas.request_bodies import Proposal
@@ -13,7 +14,6 @@ from api.services.queries.allowances import AllowanceStatus, CaseOverAllowance
 from api.services.visibility import get_unredacted_nomination
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

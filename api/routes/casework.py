@@ -3,6 +3,7 @@
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -10,7 +11,6 @@ from api.services.queries.casework import CaseworkStatus, CopyHint, get_casework
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer, Container
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.queries.nomination_queries import Visibility

@@ -5,11 +5,11 @@ from typing import Annotated
 
 from fastapi import APIRouter, Path
 
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerVisibility, RecordsAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.services.visibility import get_visible_decision, get_visible_round, get_visible_sitting
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase

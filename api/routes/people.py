@@ -9,6 +9,7 @@ from starlette.concurrency import run_in_threadpool
 
 from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
 from api.routes.next_acts import add_links_to_tasks
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerVisibility, RequestedPage
 from api.schemas import examples
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
@@ -19,7 +20,6 @@ from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, get_app_container
 from api.web.invalid_requests import build_validation_error
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.accounts.accounts import Account

@@ -6,12 +6,12 @@ from typing import Annotated
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
+from api.routes.paging import PageParams
 from api.schemas.fields import Year
 from api.services.visibility import compute_visibility, get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer
-from api.web.paging import PageParams
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import has_day_ended

@@ -204,8 +204,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
     error_responses = document["components"].setdefault("responses", {})
     for route, path in routes:
-        (method,) = route.methods or ()
-        spec = document["paths"][path][method.lower()]
+        (spec,) = (document["paths"][path][method.lower()] for method in route.methods or ())
         _describe_success(route, spec)
         _add_error_responses(route, spec, error_responses)
         _replace_stream_item_schemas(spec)

@@ -472,7 +472,7 @@ class ListsOperations:
 class MovementsOperations:
     def join_movement(self, movement_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, headcount: int | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Join a movement"
     def launch_movement(self, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a movement"
-    def list(self, *, cursor: str = ..., page_size: int = ..., on: dt.date | str | None = ...) -> Iterator[Movement]: "The movements"
+    def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[Movement]: "The movements"
     def remove_movement_allowance(self, movement_id: Id, *, name: str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Remove an allowance of a movement"
     def report_movement(self, movement_id: Id, *, unit_id: Id, percent: int, achieved: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Report a unit's result in a movement"
     def review_movement(self, movement_id: Id, *, findings: str, honours: Many[MovementHonourSent] = ..., exemplary: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Review a movement at its end"
@@ -497,7 +497,7 @@ class NominationsOperations:
     def eligibility(self, nomination_id: Id) -> EligibilityShown: "What the rules say of a nomination"
     def explain(self, nomination_id: Id) -> Explanation: "Why a nomination is where it is"
     def get(self, nomination_id: Id, *, on: dt.date | str | None = ...) -> NominationWithActs: "A nomination"
-    def history(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ..., on: dt.date | str | None = ...) -> Iterator[SealedEntry]: "A nomination's history"
+    def history(self, nomination_id: Id, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[SealedEntry]: "A nomination's history"
     def invite_objections(self, nomination_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Publish a name for objections"
     def justify_excess(self, nomination_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Give the reason for going over an allowance"
     def keep_dossier(self, nomination_id: Id, *, until: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Keep a dossier longer"

@@ -1,6 +1,6 @@
 """The plain data with which an act's class declares its JSON endpoint to the API."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import ClassVar
 
@@ -49,7 +49,7 @@ class HasEndpoint:
     """The generated route; not set if the act has a hand-written one."""
     example: ClassVar[Mapping[str, object]] = {}
     """An example JSON body, which OpenAPI shows and the tests and the simulation send."""
-    refusals: ClassVar[tuple[type[DomainError], ...]] = ()
+    refusals: ClassVar[Sequence[type[DomainError]]] = ()
     """The errors to document besides those of the base classes, and those that every act may meet."""
 
     @classmethod

@@ -49,7 +49,7 @@ class YearWithScores(Opening):
     first_act = OpenRound
     endpoint = Endpoint("", "Open a bloc's round")
     example = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"}
-    refusals = (errors.RoundExists, errors.RulesMissing, errors.DeadlineInPast, errors.PlanNeeded)
+    refusals = [errors.RoundExists, errors.RulesMissing, errors.DeadlineInPast, errors.PlanNeeded]
 
     def to_first_request(self, actor: Actor) -> OpenRound:
         return OpenRound(actor).with_input_hash(self.scores_due_at)
@@ -67,7 +67,7 @@ class YearWithPlan(Opening):
     endpoint = Endpoint("/launches", "Launch a bloc's round with its plan")
     example = {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
-    refusals = (errors.RoundExists, errors.RulesMissing)
+    refusals = [errors.RoundExists, errors.RulesMissing]
 
     @property
     def scores_due_at(self) -> datetime:
@@ -98,7 +98,7 @@ class Convening(Opening):
     endpoint = Endpoint("", "Convene a sitting of the council")
     example = {"council_id": "hoi-dong-tdkt", "meets_at": "2024-01-15T08:00:00+07:00",
                "nomination_ids": [EXAMPLE_ID]}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NoCandidates,
         errors.NominationNotReady,
         errors.CaseHeld,
@@ -108,7 +108,7 @@ class Convening(Opening):
         errors.NoSeats,
         errors.VotingFormFixed,
         errors.DeadlineInPast,
-    )
+    ]
 
     def build_empty_sitting(self, sitting_id: str, council: Council, province: Province, at: datetime) -> Sitting:
         return Sitting(
@@ -139,13 +139,13 @@ class Drafting(Opening):
     title: Text
     signer_id: str
     first_act = Draft
-    refusals = (
+    refusals = [
         errors.NoCandidates,
         errors.NominationNotReady,
         errors.NoLiveAssignment,
         errors.ChairmanAlone,
         errors.DrafterCannotSign,
-    )
+    ]
 
     def build_empty_draft(self, decision_id: str, award_id: str, province: Province, at: datetime) -> Decision:
         return Decision(
@@ -177,7 +177,7 @@ class Granting(Drafting):
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.CaseHeld,
         errors.MixedRules,
         errors.RulesMissing,
@@ -187,7 +187,7 @@ class Granting(Drafting):
         errors.AwardRepeated,
         errors.AllowanceUsedUp,
         errors.AllowanceReasonNeeded,
-    )
+    ]
 
     @property
     def terms(self) -> dict[str, Any]:
@@ -216,14 +216,14 @@ class Correction(Drafting):
     endpoint = Endpoint("/{decision_id}/corrections", "Draft a decision that amends names")
     example = {"title": "Sửa đổi tên đơn vị", "names": {EXAMPLE_ID: "Ban Dân tộc tỉnh"},
                "reason": "In sai tên đơn vị", "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NameUnchanged,
         errors.NotAGrant,
         errors.NotARecipient,
         errors.AlreadyCancelled,
         errors.DossierDestroyed,
         errors.ReasonMissing,
-    )
+    ]
 
     @property
     def nomination_ids(self) -> tuple[str, ...]:
@@ -248,13 +248,13 @@ class Cancellation(Drafting):
     example = {"title": "Hủy bỏ Cờ thi đua", "nomination_ids": [EXAMPLE_ID],
                "ground": "false_declaration", "reason": "Kết luận thanh tra số 12",
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NotAGrant,
         errors.NotARecipient,
         errors.AlreadyCancelled,
         errors.DossierDestroyed,
         errors.ReasonMissing,
-    )
+    ]
 
     def to_first_request(self, actor: Actor) -> Draft:
         return _build_correct_or_cancel_draft(actor, self)

@@ -245,14 +245,14 @@ class AdmitPerson(OnPerson):
     endpoint = Endpoint("", "Add a person")
     example = {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan",
                "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NameHasLineBreak,
         errors.LoginUnfit,
         errors.LoginTaken,
         errors.OfficeUnknown,
         errors.PeriodReversed,
         errors.DeadlineInPast,
-    )
+    ]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN_PATTERN.fullmatch(self.login):
@@ -279,13 +279,13 @@ class Appoint(OnPerson):
     endpoint = Endpoint("/offices", "Assign a role")
     example = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01",
                "ends_on": "2026-12-31"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.OwnAccount,
         errors.OfficeUnknown,
         errors.OfficeHeld,
         errors.PeriodReversed,
         errors.DeadlineInPast,
-    )
+    ]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
@@ -302,7 +302,7 @@ class Relieve(OnPerson):
     last_day: date | None = None
     endpoint = Endpoint("/relief", "End a role now")
     example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    refusals = (errors.OwnAccount, errors.OfficeNotHeld)
+    refusals = [errors.OwnAccount, errors.OfficeNotHeld]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_role_and_scope(self.office)
@@ -326,14 +326,14 @@ class EnterAbsence(OnPerson):
     endpoint = Endpoint("/absences", "Name a substitute for an absent person")
     example = {"substitute": "van-thu", "begins_on": "2026-12-28", "ends_on": "2026-12-30",
                "reason": "Nghỉ phép"}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NothingToPassOn,
         errors.SubstituteUnfit,
         errors.OwnSubstitute,
         errors.SubstituteAway,
         errors.PeriodReversed,
         errors.DeadlineInPast,
-    )
+    ]
 
     def compute_period(self, at: datetime) -> tuple[datetime, datetime]:
         """Return the start of the absence (not before ``at``) and its end."""
@@ -385,7 +385,7 @@ class RenewAccess(OnPerson):
     reason: Reason
     endpoint = Endpoint("/access", "Reset a password")
     example = {"reason": "Quên mật khẩu"}
-    refusals = (errors.OwnAccount,)
+    refusals = [errors.OwnAccount]
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
         return True
@@ -397,7 +397,7 @@ class RenamePerson(OnPerson):
     name: str
     endpoint = Endpoint("/name", "Enter a person's new name")
     example = {"name": "Nguyễn Thị Lan"}
-    refusals = (errors.OwnAccount, errors.NameHasLineBreak)
+    refusals = [errors.OwnAccount, errors.NameHasLineBreak]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         facts = {"former_name": case.name, "new_name": self.name}
@@ -418,7 +418,7 @@ class DismissPerson(OnPerson):
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = (errors.OwnAccount, errors.Unknown, errors.OfficeNotHeld, errors.OfficeHeld)
+    refusals = [errors.OwnAccount, errors.Unknown, errors.OfficeNotHeld, errors.OfficeHeld]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
@@ -447,7 +447,7 @@ class ReadmitPerson(OnPerson):
     reason: Reason
     endpoint = Endpoint("/return", "Reopen a person's account")
     example = {"reason": "Trở lại làm việc"}
-    refusals = (errors.OwnAccount,)
+    refusals = [errors.OwnAccount]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return Change(replace(case, closes_at=None))

@@ -94,6 +94,6 @@ def test_the_link_to_confirm_a_count_from_paper_names_that_count(case):
 
 
 def test_a_step_whose_link_cannot_be_built_is_listed_without_one(caplog):
-    (act,) = build_links(object())[1].list_acts([NextStep("nomination:x", "close_hold", Role.STANDING_OFFICER)])
+    (act,) = build_links(object()).list_acts([NextStep("nomination:x", "close_hold", Role.STANDING_OFFICER)])
     assert (act.act, act.method, act.href) == ("close_hold", None, None)
     assert "link.failed" in caplog.text

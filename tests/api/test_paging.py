@@ -2,9 +2,9 @@
 
 import pytest
 
+from api.routes.paging import OptionalPageParams, cut_page
 from api.routes.routers import ROUTES
 from api.schemas.responses import Listed
-from api.web.paging import OptionalPageParams, cut_page
 from suyton.domain.errors import CursorInvalid
 from tests.api.callers import read_problem
 
@@ -31,7 +31,7 @@ async def test_limit_still_sets_the_size_unless_page_size_does(auditor):
 
 
 async def test_a_page_size_beyond_the_largest_gives_the_largest(auditor, monkeypatch):
-    monkeypatch.setattr("api.web.paging.MAX_PAGE_SIZE", 1)
+    monkeypatch.setattr("api.routes.paging.MAX_PAGE_SIZE", 1)
     assert len(await auditor.read_list("/history", page_size=500)) == 1
 
 

@@ -9,13 +9,13 @@ from api.errors import TooManyRequests
 from api.features.exemplars import queries as reading
 from api.features.exemplars.schemas import EXEMPLAR
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerVisibility, YearOrDefault, rate_limit_public_reads
 from api.schemas.examples import AT
 from api.schemas.responses import Listed
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.auth.identity import get_client_ip
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

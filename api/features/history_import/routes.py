@@ -16,11 +16,11 @@ from api.features.history_import.schemas import (
 from api.features.list_import.list_preview import ListPreview, RowFilter
 from api.features.list_import.list_review import ListSource
 from api.features.list_import.routes import PREVIEW_EXAMPLE, Importer
+from api.routes.paging import Cursor, OptionalPage, cut_page
 from api.routes.query_params import YearOrDefault
 from api.schemas.examples import example_receipt
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey
-from api.web.paging import Cursor, OptionalPage, cut_page
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.features.history_import.store import RecordToReview

@@ -4,6 +4,7 @@ from fastapi import APIRouter
 
 from api.features.reports.honours_service import HonourList
 from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
+from api.routes.paging import OptionalPage
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -12,7 +13,6 @@ from api.services.visibility import get_user_province_id, select_units_to_search
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

@@ -6,11 +6,11 @@ from api.errors import TokenReadsOnly
 from api.features.webhooks.schemas import PENDING_DELIVERY, SUBSCRIPTION_DETAILS, SubscriptionShown
 from api.features.webhooks.service import get_administered_subscription
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import RequestedPage
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.features.webhooks.sender import list_hmac_secrets

@@ -4,13 +4,13 @@ from fastapi import APIRouter, Request
 
 from api.errors import CsrfMissing, SignInRefused, TokenReadsOnly, TooManyAttempts
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.schemas import examples
 from api.schemas.people import LinkShown, PasswordChange
 from api.schemas.responses import Listed
 from api.services.visibility import check_administers_account, get_staff_province_id
 from api.web.auth.identity import SignedIn, change_password
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.transactions import require_found

@@ -5,11 +5,11 @@ from functools import partial
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

@@ -8,6 +8,7 @@ from starlette.concurrency import run_in_threadpool
 from api.errors import RequestInvalid, RequestTooLarge
 from api.routes.act_endpoints import add_act_routes
 from api.routes.decisions import SIGNING_ERRORS
+from api.routes.paging import OptionalPage, cut_page
 from api.schemas import examples
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
 from api.schemas.request_bodies import NewCertificate, Signature
@@ -18,7 +19,6 @@ from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.documents.signing.authorities import Authority
@@ -43,20 +43,18 @@ def _find_certificate_problem(
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
+def _list_certificates(request: Request, caller: SignedIn, container: AppContainer) -> list[CertificateShown]:
+    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
+    bound = (one for province_id in province_ids for one in container.database.certificates.all_bound(province_id))
+    return [CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one)) for one in bound]
+
+
 @certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(examples.CERTIFICATE))
 def list_signing_certificates(
     request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
 ) -> Listed[CertificateShown]:
     """List all the province's certificates, as its administrator. `problem` says why one in use cannot sign."""
-    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    all_bound = (bound for one in province_ids for bound in container.database.certificates.all_bound(one))
-    return cut_page(
-        [
-            CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one))
-            for one in all_bound
-        ],
-        page,
-    )
+    return cut_page(_list_certificates(request, caller, container), page)
 
 
 @certificates_router.post(
@@ -90,8 +88,8 @@ async def link_signing_certificate(
     bind_, content = container.acts.certificates.bind_certificate, body.certificate.encode()
     receipt = await bind_(caller.actor, key, body.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
-    listed = await run_in_threadpool(list_signing_certificates, request, caller, container)
-    (bound,) = (one for one in listed.items if receipt.chain.endswith(one.certificate.fingerprint))
+    listed = await run_in_threadpool(_list_certificates, request, caller, container)
+    (bound,) = (one for one in listed if receipt.chain.endswith(one.certificate.fingerprint))
     return BindingReceipt(**vars(receipt), problem=bound.problem)
 
 

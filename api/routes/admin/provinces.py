@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
 from api.schemas.fields import Year
@@ -19,7 +20,6 @@ from api.services.visibility import check_is_province_staff, check_visible
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

@@ -3,12 +3,12 @@
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import AsOf, RecordsAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed, UnitNow, UnitShown
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.paging import OptionalPage, cut_page
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors

@@ -103,7 +103,7 @@ class Assign(BaseRequest):
         "valid_from": "2024-01-01T00:00:00+07:00",
         "valid_to": "2025-01-01T00:00:00+07:00",
     }
-    refusals = (
+    refusals = [
         errors.ReasonMissing,
         errors.DayAhead,
         errors.DeadlineInPast,
@@ -115,7 +115,7 @@ class Assign(BaseRequest):
         errors.OwnAssignment,
         errors.NotViceChairman,
         errors.AssignmentRevoked,
-    )
+    ]
 
 
 class RevokeAssignment(BaseRequest):
@@ -131,7 +131,7 @@ class RevokeAssignment(BaseRequest):
     procedure = PROCEDURE
     endpoint = Endpoint("/revocation", "End a signing authority now", name="revoke", schema="AssignmentRevocation")
     example = {"reason": "Phân công lại nhiệm vụ."}
-    refusals = (errors.WrongStage, errors.AssignmentNotEntered)
+    refusals = [errors.WrongStage, errors.AssignmentNotEntered]
 
 
 def assignment_chain_id(assignment_id: str) -> str:

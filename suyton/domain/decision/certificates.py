@@ -108,7 +108,7 @@ class Unbind(BaseRequest):
     id_parameter = "fingerprint"
     endpoint = Endpoint("/end", "Stop using a signing certificate", schema="Explained")
     example = {"reason": "Mất thiết bị ký."}
-    refusals = (errors.WrongStage,)
+    refusals = [errors.WrongStage]
 
 
 def certificate_chain_id(fingerprint: str) -> str:

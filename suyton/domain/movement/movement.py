@@ -178,7 +178,7 @@ class LaunchMovement(OnMovement):
     example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01",
                "ends_on": "2030-12-31", "plan": "Mọi thủ tục hành chính được làm trực tuyến.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
-    refusals = (errors.PeriodReversed,)
+    refusals = [errors.PeriodReversed]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
@@ -209,7 +209,7 @@ class ReportMovement(OnMovement):
     achieved: Text
     endpoint = Endpoint("/results", "Report a unit's result in a movement")
     example = {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}
-    refusals = (errors.NotInMovement,)
+    refusals = [errors.NotInMovement]
 
     def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -232,7 +232,7 @@ class JoinMovement(OnMovement):
     endpoint = Endpoint("/registrations", "Join a movement")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
-    refusals = (errors.AwardUnknown, errors.AllowanceBelowUse)
+    refusals = [errors.AwardUnknown, errors.AllowanceBelowUse]
 
     def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -261,7 +261,7 @@ class SetLastDay(OnMovement):
     """Calendar days before `conference_on`, instead of `dossiers_due_on`."""
     endpoint = Endpoint("/last-day", "Set a movement's last day for dossiers")
     example = {"conference_on": "2031-01-20", "days_before": 10}
-    refusals = (errors.LastDayUnclear, errors.LastDayOutside)
+    refusals = [errors.LastDayUnclear, errors.LastDayOutside]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         due = self._compute_last_day(case, rulebook)
@@ -297,7 +297,7 @@ class ReviewMovement(OnMovement):
     example = {"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu.",
                "exemplary": ["ban-dan-toc"], "honours": [{"unit_id": "ban-dan-toc",
                "award_id": "provincial_certificate_of_merit"}]}  # fmt: skip
-    refusals = (errors.NotInMovement, errors.AwardUnknown, errors.ExemplarUnhonoured)
+    refusals = [errors.NotInMovement, errors.AwardUnknown, errors.ExemplarUnhonoured]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         named = {one.unit_id: one for one in self.honours}
@@ -325,7 +325,7 @@ class SetMovementAllowance(AllowanceTerms, OnMovement):
     endpoint = Endpoint("/allowances", "Set an allowance of a movement")
     example = {"name": "Mỗi xã", "award_id": "provincial_certificate_of_merit", "per": "unit",
                "unit_kind": "commune", "number": 2, "if_exceeded": "refuse"}  # fmt: skip
-    refusals = (errors.AllowanceInvalid, errors.AllowanceBelowUse, errors.AwardUnknown)
+    refusals = [errors.AllowanceInvalid, errors.AllowanceBelowUse, errors.AwardUnknown]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         if self.per not in {AllowanceScope.UNIT, AllowanceScope.MOVEMENT}:
@@ -351,7 +351,7 @@ class RemoveMovementAllowance(OnMovement):
     reason: Reason
     endpoint = Endpoint("/allowances/end", "Remove an allowance of a movement")
     example = {"name": "Mỗi xã", "reason": "Kế hoạch đã được sửa đổi."}
-    refusals = (errors.AllowanceBelowUse,)
+    refusals = [errors.AllowanceBelowUse]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         allowance_id = slugify_name(self.name)

@@ -83,7 +83,7 @@ class OnCasework(BaseRequest):
     """The account of the colleague who has the dossier now, if one does."""
     procedure = PROCEDURE
     id_parameter = "nomination_id"
-    refusals = (errors.DossierTaken,)
+    refusals = [errors.DossierTaken]
 
 
 class AssignOfficer(OnCasework):
@@ -93,7 +93,7 @@ class AssignOfficer(OnCasework):
     """The new officer's account; by default the caller's."""
     endpoint = Endpoint("/officer", "Take a dossier, or give it to a colleague", schema="OfficerAssignment")
     example = {"officer_id": "so-noi-vu"}
-    refusals = (errors.NotAColleague, errors.NoWorkLeft)
+    refusals = [errors.NotAColleague, errors.NoWorkLeft]
 
 
 class ReleaseOfficer(OnCasework):
@@ -101,7 +101,7 @@ class ReleaseOfficer(OnCasework):
 
     endpoint = Endpoint("/officer-release", "Leave a dossier unassigned", schema="OfficerRelease")
     example = {"instead_of": "so-noi-vu"}
-    refusals = (errors.WrongStage,)
+    refusals = [errors.WrongStage]
 
 
 def build_casework_chain(nomination_id: str) -> str:

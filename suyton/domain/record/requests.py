@@ -31,7 +31,7 @@ class ConfirmFact(OnRecord):
     fact_id: str
     procedure = fact_acts.PROCEDURE
     endpoint = Endpoint("/facts/{fact_id}/confirm", "Confirm a fact", name="confirm", schema="Confirmation")
-    refusals = (errors.WrongStage, errors.RatingsDiffer)
+    refusals = [errors.WrongStage, errors.RatingsDiffer]
 
 
 class StrikeFact(OnRecord):
@@ -42,7 +42,7 @@ class StrikeFact(OnRecord):
     procedure = fact_acts.PROCEDURE
     endpoint = Endpoint("/facts/{fact_id}/strike", "Remove a fact", name="strike", schema="Explained")
     example = {"reason": "Nhập nhầm."}
-    refusals = (errors.WrongStage,)
+    refusals = [errors.WrongStage]
 
 
 class CarryRecord(OnRecord):
@@ -51,7 +51,7 @@ class CarryRecord(OnRecord):
     unit_id: Id
     endpoint = Endpoint("/unit", "Move a person's record to their new unit", name="carry", schema="RecordCarrying")
     example = {"unit_id": "so-y-te"}
-    refusals = (errors.RecordStays, errors.BirthsDiffer, errors.RatingsDiffer)
+    refusals = [errors.RecordStays, errors.BirthsDiffer, errors.RatingsDiffer]
 
 
 class JoinRecords(OnRecord):
@@ -66,7 +66,7 @@ class JoinRecords(OnRecord):
     reason: Reason
     endpoint = Endpoint("/joining", "Join a duplicate record", name="join", schema="RecordJoining")
     example = {"earlier_id": "3f9a1c07b2de", "reason": "Cùng một người, đã đổi nơi công tác."}
-    refusals = (errors.RecordsNotJoinable, errors.BirthsDiffer, errors.RatingsDiffer)
+    refusals = [errors.RecordsNotJoinable, errors.BirthsDiffer, errors.RatingsDiffer]
 
 
 class CorrectRecordDetails(OnRecord):
@@ -80,7 +80,7 @@ class CorrectRecordDetails(OnRecord):
     """Of a person: the number in the personnel system."""
     endpoint = Endpoint("/details", "Correct a record's details", name="correct_details", schema="RecordCorrection")
     example = {"workplace": "Phòng Nghiệp vụ", "birth": "1985-03-08", "staff_number": ""}
-    refusals = (errors.BirthInvalid, errors.BirthsDiffer, errors.ParticularUnfit)
+    refusals = [errors.BirthInvalid, errors.BirthsDiffer, errors.ParticularUnfit]
 
 
 class PartRecords(OnRecord):
@@ -89,7 +89,7 @@ class PartRecords(OnRecord):
     reason: Reason
     endpoint = Endpoint("/parting", "Separate records joined by mistake", name="part", schema="Explained")
     example = {"reason": "Nhập nhầm."}
-    refusals = (errors.WrongStage,)
+    refusals = [errors.WrongStage]
 
 
 class CloseYear(OnRecord):
@@ -98,7 +98,7 @@ class CloseYear(OnRecord):
     year: int
     procedure = fact_acts.YEAR_PROCEDURE
     endpoint = Endpoint("/years/{year}/close", "Close a year of a record", schema="YearClosing")
-    refusals = (errors.WrongStage, errors.FactInvalid)
+    refusals = [errors.WrongStage, errors.FactInvalid]
 
 
 REQUESTS: tuple[type[OnRecord], ...] = (

@@ -62,14 +62,14 @@ class SetRule(OnOwnRules):
     example = {"rule": "council_ballot.quorum", "value": ["3/4"],
                "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": True, "award_id": "",
                "remark": ""}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.RuleValueWrong,
         errors.RuleBelowLaw,
         errors.RuleUnfounded,
         errors.RuleConflict,
         errors.AwardUnknown,
         errors.AlreadySo,
-    )
+    ]
 
     @property
     def own(self) -> OwnRule:
@@ -103,14 +103,14 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
     example = {"name": "Mỗi năm", "award_id": "provincial_emulation_fighter", "per": "year", "number": 10,
                "other_units": False, "if_exceeded": "refuse", "source": "Quyết định 12/2026/QĐ-UBND Điều 3",
                "is_checked": True}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.AllowanceInvalid,
         errors.RuleValueWrong,
         errors.RuleBelowLaw,
         errors.RuleConflict,
         errors.AwardUnknown,
         errors.AlreadySo,
-    )
+    ]
 
     @property
     def rule(self) -> str:
@@ -133,7 +133,7 @@ class TakeBackRule(OnOwnRules):
     endpoint = Endpoint("/rules/end", "Use the common rule again")
     example = {"rule": "council_ballot.quorum", "award_id": "",
                "remark": "Quy chế mới không còn quy định"}  # fmt: skip
-    refusals = (errors.RuleUnfounded, errors.RuleConflict)
+    refusals = [errors.RuleUnfounded, errors.RuleConflict]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
@@ -176,7 +176,7 @@ class SetAward(OnOwnRules):
                "source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True, "name_en": "Outstanding citizen",
                "begins_in_bloc": False, "conditions": ["never_held", "not_posthumous"], "standards": [],
                "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
-    refusals = (errors.OwnAwardInvalid, errors.RuleConflict, errors.NameTaken, errors.AlreadySo)
+    refusals = [errors.OwnAwardInvalid, errors.RuleConflict, errors.NameTaken, errors.AlreadySo]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())
@@ -213,7 +213,7 @@ class SetDay(OnOwnRules):
     endpoint = Endpoint("/days", "Set a provincial day off or working day")
     example = {"day": "2026-06-12", "is_worked": False, "occasion": "Ngày thành lập tỉnh",
                "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
-    refusals = (errors.AlreadySo,)
+    refusals = [errors.AlreadySo]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         citation = Citation(self.source, self.is_checked)

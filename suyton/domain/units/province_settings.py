@@ -134,7 +134,7 @@ class SeatCouncil(OnCentre):
     endpoint = Endpoint("/council", "Assign the posts of the council")
     example = {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich",
                "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
-    refusals = (errors.NotACouncilMember,)
+    refusals = [errors.NotACouncilMember]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         members = {seat.account_id for seat in case.council.seats}
@@ -165,7 +165,7 @@ class EnterOffice(OwnOffice, OnCentre):
     example = {"standing_name": "Ban Thi đua - Khen thưởng", "standing_parent": ["SỞ NỘI VỤ"],
                "bases": [{"text": "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
                "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}  # fmt: skip
-    refusals = (errors.SymbolFaulty, errors.PeriodReversed, errors.BasesMissing, errors.TemplateFailed)
+    refusals = [errors.SymbolFaulty, errors.PeriodReversed, errors.BasesMissing, errors.TemplateFailed]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -193,7 +193,7 @@ class UseTemplate(OnCentre):
             "draft_template", "to-trinh.docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
         ),
     }
-    refusals = (errors.TemplateFailed, errors.FileTooHard, errors.DossierIncomplete)
+    refusals = [errors.TemplateFailed, errors.FileTooHard, errors.DossierIncomplete]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.template is None:
@@ -228,7 +228,7 @@ class ContinueNumbers(OnCentre):
     reason: Reason
     endpoint = Endpoint("/numbers", "Set the next number of a series")
     example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
-    refusals = (errors.NumberTaken,)
+    refusals = [errors.NumberTaken]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         return Change(case, {"next_number": format_decision_number(self.number or 1, self.symbol)})
@@ -269,7 +269,7 @@ class DemandKeys(OnCentre):
     keyed_roles: tuple[str, ...] = ()
     endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
     example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
-    refusals = (errors.OfficeUnknown, errors.KeyFirst)
+    refusals = [errors.OfficeUnknown, errors.KeyFirst]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
@@ -350,13 +350,13 @@ class UsePicture(OnCentre):
     picture: File
     endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
     example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
-    refusals = (
+    refusals = [
         errors.DossierIncomplete,
         errors.FileKindRefused,
         errors.PictureDamaged,
         errors.PictureTooLarge,
         errors.Unknown,
-    )
+    ]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.picture is None:
@@ -376,7 +376,7 @@ class DropFile(OnCentre):
     reason: Reason
     endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
-    refusals = (errors.Unknown,)
+    refusals = [errors.Unknown]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -399,7 +399,7 @@ class ShiftPrint(OnCentre):
     endpoint = Endpoint("/print", "Move texts on printed certificates")
     example = {"shift_right": "1.5", "shift_down": "-2",
                "award_id": "provincial_certificate_of_merit"}  # fmt: skip
-    refusals = (errors.AwardUnknown, errors.PrintTooFar)
+    refusals = [errors.AwardUnknown, errors.PrintTooFar]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
@@ -425,7 +425,7 @@ class HandOver(OnCentre):
     """The audit chains of all dossiers that were due for handover."""
     endpoint = Endpoint("/handovers", "Record what the historical archive received")
     example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
-    refusals = (errors.NothingToHandOver, errors.DayAhead)
+    refusals = [errors.NothingToHandOver, errors.DayAhead]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         codes = {one.partition(":")[2]: one for one in self.awaiting}

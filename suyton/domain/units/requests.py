@@ -15,7 +15,7 @@ _CHANGE_REFUSALS = (errors.ChangeIncomplete, errors.ChangeTooEarly, *_NAME_REFUS
 
 class OnUnit(BaseRequest):
     procedure = changes.PROCEDURE
-    refusals = (errors.WrongStage,)
+    refusals = [errors.WrongStage]
 
 
 class FoundUnit(OnUnit):
@@ -27,7 +27,7 @@ class FoundUnit(OnUnit):
     kind: UnitKind | None = None
     endpoint = Endpoint("", "Enter a new unit", schema="NewUnit")
     example = {"name": "Sở Dân tộc và Tôn giáo", "short_name": "Sở DT&TG", "decision_number": "12/NQ-HĐND"}
-    refusals = (errors.ChangeIncomplete, errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS)
+    refusals = [errors.ChangeIncomplete, errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS]
 
 
 class ClassifyUnit(OnUnit):
@@ -49,7 +49,7 @@ class SetUnitParent(OnUnit):
     """One of `GET /units`; empty for no parent."""
     endpoint = Endpoint("/parent", "Place a unit under another", name="set_parent", schema="UnitParent")
     example = {"parent_id": "so-y-te"}
-    refusals = (errors.ParentCycle, errors.OwnUnitGains, errors.UnitMerged, errors.UnitDissolved)
+    refusals = [errors.ParentCycle, errors.OwnUnitGains, errors.UnitMerged, errors.UnitDissolved]
 
 
 class RenameUnit(OnUnit):
@@ -71,7 +71,7 @@ class RespellUnit(OnUnit):
     short_name: Line = ""
     endpoint = Endpoint("/spelling", "Correct a typing mistake in a unit's name", name="respell", schema="Spelling")
     example = {"name": "Sở Y tế", "short_name": "SYT"}
-    refusals = (errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS)
+    refusals = [errors.NameTaken, errors.ShortNameTaken, *_NAME_REFUSALS]
 
 
 class DissolveUnit(OnUnit):
@@ -81,7 +81,7 @@ class DissolveUnit(OnUnit):
     decision_number: Text
     endpoint = Endpoint("/dissolution", "Enter the dissolution of a unit", name="dissolve", schema="Dissolution")
     example = {"ended_on": "2025-07-01", "decision_number": "9/QĐ-UBND"}
-    refusals = (errors.CaseChanged, *_CHANGE_REFUSALS)
+    refusals = [errors.CaseChanged, *_CHANGE_REFUSALS]
 
 
 class MergeUnit(OnUnit):
@@ -92,13 +92,13 @@ class MergeUnit(OnUnit):
     decision_number: Text
     endpoint = Endpoint("/merger", "Enter the merger of a unit", name="merge", schema="Merger")
     example = {"successor_id": "so-y-te", "ended_on": "2025-07-01", "decision_number": "1683/NQ-UBTVQH15"}
-    refusals = (
+    refusals = [
         *DissolveUnit.refusals,
         errors.MergerCycle,
         errors.OwnUnitGains,
         errors.UnitMerged,
         errors.UnitDissolved,
-    )
+    ]
 
 
 class FoundBloc(BaseRequest):
@@ -108,7 +108,7 @@ class FoundBloc(BaseRequest):
     procedure = blocs.PROCEDURE
     endpoint = Endpoint("", "Enter a new bloc", schema="NewBloc")
     example = {"name": "Khối thi đua các xã, phường"}
-    refusals = (errors.WrongStage, errors.NameTaken, *_NAME_REFUSALS)
+    refusals = [errors.WrongStage, errors.NameTaken, *_NAME_REFUSALS]
 
 
 class RotateBloc(BaseRequest):
@@ -124,7 +124,7 @@ class RotateBloc(BaseRequest):
     procedure = blocs.PROCEDURE
     endpoint = Endpoint("/years/{year}/leaders", "Name who leads a bloc in a year", name="rotate", schema="Leaders")
     example = {"leader_unit_id": "so-khoa-hoc", "deputy_unit_id": "so-lao-dong"}
-    refusals = (
+    refusals = [
         errors.WrongStage,
         errors.LeadersAlike,
         errors.OwnUnitGains,
@@ -132,7 +132,7 @@ class RotateBloc(BaseRequest):
         errors.MemberElsewhere,
         errors.UnitMerged,
         errors.UnitDissolved,
-    )
+    ]
 
 
 REQUESTS: tuple[type[OnUnit], ...] = (ClassifyUnit, SetUnitParent, RenameUnit, RespellUnit, DissolveUnit, MergeUnit)

@@ -20,7 +20,7 @@ class UnpublishDecision(OnDecision):
     reason: Reason
     endpoint = Endpoint("/unpublishing", "Take a decision off the public list")
     example = {"reason": "Công bố nhầm."}
-    refusals = (errors.NotPublished,)
+    refusals = [errors.NotPublished]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.published_at is None:
@@ -34,7 +34,7 @@ class PublishDecision(OnDecision):
     remark: Remark = ""
     endpoint = Endpoint("/publishing", "Put a decision on the public list")
     example = {"remark": "Theo ý kiến Chánh Văn phòng."}
-    refusals = (errors.CannotPublish,)
+    refusals = [errors.CannotPublish]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.can_be_published:
@@ -53,7 +53,7 @@ class WordMerit(OnDecision):
     """The nominations to change; empty for all."""
     endpoint = Endpoint("/merits", "Change the citation")
     example = {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [EXAMPLE_ID]}
-    refusals = (errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant)
+    refusals = [errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant]
 
     @property
     def citation(self) -> str:
@@ -90,7 +90,7 @@ class Reassign(OnDecision):
     signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
     endpoint = Endpoint("/reassignment", "Send a draft to another signer")
     example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
-    refusals = (errors.SameSigner, errors.DrafterCannotSign, errors.ChairmanAlone, errors.NoLiveAssignment)
+    refusals = [errors.SameSigner, errors.DrafterCannotSign, errors.ChairmanAlone, errors.NoLiveAssignment]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:
@@ -113,7 +113,7 @@ class StrikeRecipient(OnDecision):
     reason: Reason
     endpoint = Endpoint("/strikes", "Leave a name out of a draft")
     example = {"nomination_id": EXAMPLE_ID, "reason": "Chờ xác minh thêm"}
-    refusals = (errors.NotTheSigner, errors.NotARecipient, errors.LastRecipient)
+    refusals = [errors.NotTheSigner, errors.NotARecipient, errors.LastRecipient]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -142,7 +142,7 @@ class SendBack(OnDecision):
     notice = (Role.STANDING_OFFICER, "decision_sent_back")
     endpoint = Endpoint("/sending-back", "Send a draft back")
     example = {"reason": "Sai tên đơn vị."}
-    refusals = (errors.NotTheSigner,)
+    refusals = [errors.NotTheSigner]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)

@@ -49,7 +49,7 @@ class OnPaper(OnDecision):
     """The assignment under which they signed for the Chairman on that date."""
     photos: Files = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
-    refusals = (
+    refusals = [
         errors.DayAhead,
         errors.DayBeforeDraft,
         errors.NoLiveAssignment,
@@ -67,7 +67,7 @@ class OnPaper(OnDecision):
         errors.CheckerBusy,
         errors.PrizeUncertain,
         errors.DrafterCannotSign,
-    )
+    ]
 
     def check_before_accepting(self, case: Decision, at: datetime) -> None:
         if self.number < 1:
@@ -127,7 +127,7 @@ class IssueOnPaper(OnPaper):
     example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.SignsDigitally,
         errors.DossierIncomplete,
         errors.AlreadyCancelled,
@@ -135,7 +135,7 @@ class IssueOnPaper(OnPaper):
         errors.PrintUnknown,
         errors.AuthorityEndedBeforePrint,
         errors.DrafterCannotIssue,
-    )
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:
@@ -163,7 +163,7 @@ class CorrectEntry(OnPaper):
     endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "reason": "Gõ nhầm số."}  # fmt: skip
-    refusals = (errors.NotOnPaper, errors.DayAfterChange, errors.LetterDatedAfterItsAnswer)
+    refusals = [errors.NotOnPaper, errors.DayAfterChange, errors.LetterDatedAfterItsAnswer]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
@@ -197,13 +197,13 @@ class RequestAnnulment(OnDecision):
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
     example = {"reason": "Ghi nhầm vào dự thảo khác."}
-    refusals = (
+    refusals = [
         errors.NotOnPaper,
         errors.ChangedSinceEntry,
         errors.NominationNotReady,
         errors.NominationBuiltOnEntry,
         errors.AnnulmentPending,
-    )
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
@@ -223,14 +223,14 @@ class AnnulEntry(OnDecision):
     reason: Remark = ""
     endpoint = Endpoint("/paper-original/annulment", "Annul a paper entry")
     example = {"reason": "Tôi chưa ký dự thảo này."}
-    refusals = (
+    refusals = [
         errors.NotOnPaper,
         errors.ChangedSinceEntry,
         errors.NominationNotReady,
         errors.NominationBuiltOnEntry,
         errors.EntryOfOtherSigner,
         errors.ReasonMissing,
-    )
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_is_signer_or_has_role(case, act, Role.CHAIRMAN)
@@ -252,7 +252,7 @@ class DeclineAnnulment(OnDecision):
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested")
     example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
-    refusals = (errors.EntryOfOtherSigner, errors.NoAnnulmentPending)
+    refusals = [errors.EntryOfOtherSigner, errors.NoAnnulmentPending]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_is_signer_or_has_role(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)

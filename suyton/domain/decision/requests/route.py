@@ -82,7 +82,7 @@ class Prepare(OnDecision):
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
-    refusals = (
+    refusals = [
         errors.NotTheSigner,
         errors.NoLiveAssignment,
         errors.PrizeUncertain,
@@ -91,7 +91,7 @@ class Prepare(OnDecision):
         errors.TemplateFailed,
         errors.SignsOnPaper,
         *FINAL_CHECK_REFUSALS,
-    )
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
@@ -124,7 +124,7 @@ class Sign(OnDecision):
     """Whether the handler has loaded ``assignment`` from the database."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now. After signing, a new wage no longer changes the prizes."""
-    refusals = (
+    refusals = [
         errors.NotTheSigner,
         errors.DrafterCannotSign,
         errors.SignsOnPaper,
@@ -135,7 +135,7 @@ class Sign(OnDecision):
         errors.DocumentNotPrepared,
         errors.TemplateFailed,
         *FINAL_CHECK_REFUSALS,
-    )
+    ]
 
     def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.require_permission(case, act.at)
@@ -187,7 +187,7 @@ class Number(OnDecision):
     remark: Remark = ""
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
-    refusals = (
+    refusals = [
         errors.DocumentNotPrepared,
         errors.NumberMissing,
         errors.NumberTaken,
@@ -196,7 +196,7 @@ class Number(OnDecision):
         errors.EarlierSignatureInvalid,
         errors.OtherTitleNotIssued,
         *FINAL_CHECK_REFUSALS,
-    )
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = to_local_date(act.at)
@@ -212,7 +212,7 @@ class Renumber(OnDecision):
     reason: Reason
     endpoint = Endpoint("/number-correction", "Correct a number before the seal")
     example = {"number": 3128, "reason": "Gõ nhầm số."}
-    refusals = (errors.NumberTaken,)
+    refusals = [errors.NumberTaken]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         after = replace(case, number=format_decision_number(self.number, case.symbol), numbered_paper=None)
@@ -243,7 +243,7 @@ class Issue(OnDecision):
     """The sealed file."""
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
-    refusals = (errors.DocumentNotPrepared, errors.AlreadyCancelled, errors.GrantChanged, *FINAL_CHECK_REFUSALS)
+    refusals = [errors.DocumentNotPrepared, errors.AlreadyCancelled, errors.GrantChanged, *FINAL_CHECK_REFUSALS]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:

@@ -53,7 +53,7 @@ class OpenExemplar(OnExemplar):
     endpoint = Endpoint("", "Make a model of an awarded case")
     example = {"nomination_id": EXAMPLE_ID, "title": "Nhận hồ sơ tại chợ phiên",
                "sector": "administration"}  # fmt: skip
-    refusals = (errors.NotAwarded,)
+    refusals = [errors.NotAwarded]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         return Change(replace(case, title=self.title, sector=self.sector), {"title": self.title})
@@ -76,7 +76,7 @@ class WriteExemplar(OnExemplar):
                "measure": "ngày"}], "steps": [{"what": "Xin lịch chợ của các xã", "days": 7}],
                "needs": "Hai cán bộ, một gian hàng", "contact": "Văn phòng Ban Dân tộc",
                "people": ["Triệu Thị Mai"], "papers": [example_file("other", "cach-lam.pdf")]}  # fmt: skip
-    refusals = (errors.MethodIncomplete, errors.ConsentPaperShown)
+    refusals = [errors.MethodIncomplete, errors.ConsentPaperShown]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if not (self.gains and self.steps) or sum(one.days for one in self.steps) > MAX_METHOD_DAYS:
@@ -106,7 +106,7 @@ class CorrectExemplar(WriteExemplar):
     reason: Reason = ""
     endpoint = Endpoint("/correction", "Correct a published model")
     example = {**WriteExemplar.example, "reason": "Sai số liệu."}
-    refusals = (errors.ConsentMissing,)
+    refusals = [errors.ConsentMissing]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         change = super().apply_change(case, act, rulebook)
@@ -130,7 +130,7 @@ class PublishExemplar(OnExemplar):
     remark: Remark = field(default="", metadata=HASHED_IF_SET)
     endpoint = Endpoint("/publication", "Publish a model")
     example = {"revision": 3}
-    refusals = (errors.ConsentMissing, errors.ConsentWithdrawn, errors.ConsentPaperShown, errors.ExemplarChanged)
+    refusals = [errors.ConsentMissing, errors.ConsentWithdrawn, errors.ConsentPaperShown, errors.ExemplarChanged]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         _check_all_shown_people_consent(case)
@@ -166,7 +166,7 @@ class ConfirmUptake(OnUptake):
     is_reviewed_on_own_page = True
     endpoint = Endpoint("/uptakes/{unit_id}/confirmation", "Confirm a unit's result")
     example = {"is_confirmed": True, "reason": ""}
-    refusals = (errors.UptakeUnreported, errors.ReasonMissing)
+    refusals = [errors.UptakeUnreported, errors.ReasonMissing]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         uptake = case.get_unit_uptake(self.unit_id)
@@ -189,7 +189,7 @@ class RecordConsent(OnExemplar):
     paper: File = None
     endpoint = Endpoint("/consents", "Record a person's consent", stage="to_publish")
     example = {"person": "Triệu Thị Mai", "paper": example_file("consent", "van-ban-dong-y.pdf")}
-    refusals = (errors.DossierIncomplete, errors.ConsentPaperWithdrawn)
+    refusals = [errors.DossierIncomplete, errors.ConsentPaperWithdrawn]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.paper is None:
@@ -257,7 +257,7 @@ class ReportUptake(OnUptake):
     remark: Remark = ""
     endpoint = Endpoint("/uptakes/{unit_id}/result", "Report a result with a model")
     example = {"reached": "6", "proof": example_file("uptake_proof", "minh-chung.pdf"), "remark": ""}
-    refusals = (errors.DossierIncomplete, errors.UptakeConfirmed)
+    refusals = [errors.DossierIncomplete, errors.UptakeConfirmed]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         uptake = replace(case.get_unit_uptake(self.unit_id), standing=UptakeStanding.REPORTED)
@@ -276,7 +276,7 @@ class TakeUpExemplar(OnUptake):
     until: date
     endpoint = Endpoint("/uptakes", "Take up a model")
     example = {"unit_id": "so-y-te", "before": "12", "aim": "5", "until": "2027-06-30"}
-    refusals = (errors.OwnExemplar, errors.ExemplarElsewhere, errors.DayPassed, errors.UptakeConfirmed)
+    refusals = [errors.OwnExemplar, errors.ExemplarElsewhere, errors.DayPassed, errors.UptakeConfirmed]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.unit_id == case.unit_id:
@@ -297,7 +297,7 @@ class GiveUpExemplar(OnUptake):
     reason: Reason
     endpoint = Endpoint("/uptakes/{unit_id}/end", "Stop applying a model")
     example = {"reason": "Chưa bố trí được người."}
-    refusals = (errors.UptakeConfirmed,)
+    refusals = [errors.UptakeConfirmed]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         case.get_unit_uptake(self.unit_id)

@@ -153,7 +153,7 @@ class Subscribe(OnSubscription):
     endpoint = Endpoint("", "Subscribe another system to events")
     example = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton",
                "types": ["decision:nomination:awarded"]}  # fmt: skip
-    refusals = (errors.AddressUnfit, errors.EventTypeUnknown)
+    refusals = [errors.AddressUnfit, errors.EventTypeUnknown]
 
     def apply_change(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         check_webhook_url(self.address)

@@ -43,7 +43,7 @@ class Consult(OnNomination):
     notice = (AGENCY, "agency_asked")
     endpoint = Endpoint("/consultations", "Consult an agency")
     example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
-    refusals = (errors.AlreadyConsulted, errors.NobodyAnswers)
+    refusals = [errors.AlreadyConsulted, errors.NobodyAnswers]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.answer_by is not None and end_of_day(self.answer_by) <= at:
@@ -97,7 +97,7 @@ class AnswerConsultation(OnNomination):
     notice = (STANDING_BODY, "agency_answered")
     endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
-    refusals = (errors.PaperNotAttached, errors.ScanOfAnotherAnswer, errors.ScanOfAnotherBody)
+    refusals = [errors.PaperNotAttached, errors.ScanOfAnotherAnswer, errors.ScanOfAnotherBody]
 
     @property
     def outcome(self) -> str:
@@ -149,7 +149,7 @@ class CloseConsultation(OnNomination):
         "/consultations/{consultation_id}/closing", "Continue without an agency's answer", stage="in_appraisal"
     )
     example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
-    refusals = (errors.OpinionRequired,)
+    refusals = [errors.OpinionRequired]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         for awaited in opinions.list_awaited_opinions(case):
@@ -167,7 +167,7 @@ class InviteObjections(OnNomination):
 
     notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
-    refusals = (errors.OpinionRequired,)
+    refusals = [errors.OpinionRequired]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if awaited := opinions.list_awaited_opinions(case):
@@ -244,7 +244,7 @@ class CloseHold(OnNomination):
     notice = (UNIT, "nomination_hold_closed")
     endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
     example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
-    refusals = (errors.CaseHeld,)
+    refusals = [errors.CaseHeld]
 
     @property
     def outcome(self) -> str:
@@ -308,7 +308,7 @@ class SetDayOfReceipt(OnNomination):
     notice = (UNIT, "day_of_receipt_set")
     endpoint = Endpoint("/day-of-receipt", "Enter the real day of receipt", stage="in_appraisal")
     example = {"received_on": "2023-12-08", "reason": "Hồ sơ giấy đến trước khi dùng hệ thống, số đến 412."}
-    refusals = (errors.DayAhead, errors.DayTooEarly, errors.OtherRulesDoNotFit, errors.OwnRulesNotKept)
+    refusals = [errors.DayAhead, errors.DayTooEarly, errors.OtherRulesDoNotFit, errors.OwnRulesNotKept]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         receipt.check_day_of_receipt(case, self.received_on, act.at)
@@ -342,7 +342,7 @@ class AnnulPaperVote(OnNomination):
     notice = (UNIT, "paper_vote_annulled")
     endpoint = Endpoint("/paper-vote-annulment", "Cancel a result that was entered from paper")
     example = {"reason": "Nhập nhầm số phiếu của dòng bên cạnh."}
-    refusals = (errors.NotVotedOnPaper,)
+    refusals = [errors.NotVotedOnPaper]
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         self.require_permission(case, act.at)

@@ -58,7 +58,7 @@ class RecordUnitDecision(OnNomination):
     endpoint = Endpoint("/unit-decision", "Record the unit's own decision")
     example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": example_file("award_decision", "qd.pdf"),
                "remark": ""}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.ReasonMissing,
         errors.DayAhead,
         errors.DayBeforeAwardYear,
@@ -69,7 +69,7 @@ class RecordUnitDecision(OnNomination):
         errors.AwardHeldOnce,
         errors.AllowanceUsedUp,
         errors.AllowanceReasonNeeded,
-    )
+    ]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         _check_date_not_in_future(self.decided_on, at)
@@ -96,13 +96,13 @@ class RecordHigherDecision(OnNomination):
     endpoint = Endpoint("/higher-decision", "Record what a higher level has decided")
     example = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": "2024-03-15",
                "paper": example_file("higher_decision", "quyet-dinh.pdf"), "remark": ""}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.ReasonMissing,
         errors.DayAhead,
         errors.DayBeforeForwarding,
         errors.DayBeforeAwardYear,
         errors.DayBeforeAchievement,
-    )
+    ]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.forwarded_on and self.decided_on < self.forwarded_on:
@@ -255,7 +255,7 @@ class RecordRecovery(OnNomination):
     endpoint = Endpoint("/recovery", "Record what was recovered")
     example = {"artefact_returned": True, "money_returned_vnd": 11_700_000,
                "reason": "Biên bản thu hồi số 3."}  # fmt: skip
-    refusals = (errors.RecoveryTooMuch,)
+    refusals = [errors.RecoveryTooMuch]
 
     @property
     def possible_audit_tags(self) -> frozenset[str]:

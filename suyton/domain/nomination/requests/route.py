@@ -34,7 +34,7 @@ class Propose(OnNomination):
     dossier: Files = ()
     allowance_reason: Text = field(default="", kw_only=True, metadata=HASHED_IF_SET)
     """Why it is proposed although an allowance is used up."""
-    refusals = (
+    refusals = [
         errors.AlreadyProposed,
         errors.DossierIncomplete,
         errors.DocumentMissing,
@@ -83,7 +83,7 @@ class Propose(OnNomination):
         errors.AllowanceUsedUp,
         errors.AllowanceReasonNeeded,
         errors.UnitNeeded,
-    )
+    ]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         check_dossier_complete(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
@@ -136,7 +136,7 @@ class PassAppraisal(OnNomination):
     judgement: Annotated[Judgement | None, LookedUp] = None
     endpoint = Endpoint("/appraisal", "Pass a dossier at appraisal", stage="awaiting_council")
     example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
-    refusals = (
+    refusals = [
         errors.CaseHeld,
         errors.ConsultationOpen,
         errors.LateUnwaived,
@@ -154,7 +154,7 @@ class PassAppraisal(OnNomination):
         errors.AwardRepeated,
         errors.MovementNotEntered,
         errors.YearContradictsDates,
-    )
+    ]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         # A round's case cannot be proposed for another year.
@@ -184,14 +184,14 @@ class ConcludeOpinions(OnNomination):
     notice = (UNIT, "opinions_concluded")
     endpoint = Endpoint("/opinions-conclusion", "Conclude the opinions after the council", stage="awaiting_decision")
     example = {"remark": "Ban Thường vụ Tỉnh ủy đã nhất trí."}
-    refusals = (
+    refusals = [
         errors.CaseHeld,
         errors.OpinionRequired,
         errors.ConsultationOpen,
         errors.PublicationNeeded,
         errors.PublicationRuns,
         errors.ObjectionOpen,
-    )
+    ]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         opinions.check_opinions_and_objections_settled(case, act.at, is_after_council=True)
@@ -212,7 +212,7 @@ class Resubmit(OnNomination):
     """The citation for the decision and the certificate. Empty: unchanged."""
     endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
     example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
-    refusals = (errors.NothingChanged, errors.AllowanceUsedUp, errors.MeritTooLong)
+    refusals = [errors.NothingChanged, errors.AllowanceUsedUp, errors.MeritTooLong]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""

@@ -59,7 +59,7 @@ class Withdraw(OnNomination):
     reason: Reason
     endpoint = Endpoint("/withdrawal", "Withdraw a nomination")
     example = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
-    refusals = (errors.AlreadySigned,)
+    refusals = [errors.AlreadySigned]
 
 
 class TakeBack(OnNomination):
@@ -70,7 +70,7 @@ class TakeBack(OnNomination):
     """The case as it was before that act."""
     endpoint = Endpoint("/taking-back", "Undo the last step", stage="in_appraisal")
     example = {"remark": "Bấm nhầm hồ sơ."}
-    refusals = (errors.ActedOnSince, errors.AllowanceUsedUp, errors.AllowanceReasonNeeded)
+    refusals = [errors.ActedOnSince, errors.AllowanceUsedUp, errors.AllowanceReasonNeeded]
 
     def get_role_scopes(self, case: Nomination) -> Scopes:
         last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}
@@ -87,7 +87,7 @@ class KeepDossier(OnNomination):
     reason: Reason
     endpoint = Endpoint("/keeping", "Keep a dossier longer", stage="awarded")
     example = {"until": "2050-12-31", "reason": "Đang phục vụ thanh tra."}
-    refusals = (errors.DossierDestroyed,)
+    refusals = [errors.DossierDestroyed]
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(replace(case, kept_until=self.until), {"until": self.until.isoformat()})
@@ -101,7 +101,7 @@ class DestroyDossier(OnNomination):
     """The last day of the retention period by the rules; None if it is permanent."""
     endpoint = Endpoint("/destruction", "Destroy a dossier whose time is over", stage="awarded")
     example = {"reason": "Quyết định tiêu hủy tài liệu hết giá trị số 12/QĐ-SNV."}
-    refusals = (errors.StillKept, errors.KeptForGood, errors.DossierDestroyed, errors.ComplaintUnsettled)
+    refusals = [errors.StillKept, errors.KeptForGood, errors.DossierDestroyed, errors.ComplaintUnsettled]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if any(list_complaint_tasks(case)):

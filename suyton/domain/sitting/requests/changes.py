@@ -33,14 +33,14 @@ class RecordStandIn(OnSitting):
     example = {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te",
                "number": "12/GUQ-SYT", "dated_on": "2024-01-12",
                "paper": example_file("stand_in_appointment", "giay-cu.pdf")}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.StandInsNotAllowed,
         errors.OwnSubstitute,
         errors.NotASeat,
         errors.StandInHasSeat,
         errors.StandInIncomplete,
         errors.StandInNotAppointed,
-    )
+    ]
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         super().check_before_accepting(case, at)
@@ -78,7 +78,7 @@ class RecordDiffering(OnSitting):
     nomination_id: str = ""
     endpoint = Endpoint("/differing-opinions", "Record a differing opinion", stage="voting")
     example = {"text": "Đề nghị xem lại tiêu chí về sáng kiến.", "nomination_id": ""}
-    refusals = (errors.NotASeat, errors.TextMissing, errors.ItemUnknown)
+    refusals = [errors.NotASeat, errors.TextMissing, errors.ItemUnknown]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         who = act.actor.account_id
@@ -112,7 +112,7 @@ class SetAsideItem(OnSitting):
     """Whether the ballot boxes are closed and being counted."""
     endpoint = Endpoint("/items/{nomination_id}/set-aside", "Set aside an item")
     example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
-    refusals = (errors.ItemUnknown, errors.ItemCounted, errors.OnlyUnitWithdraws)
+    refusals = [errors.ItemUnknown, errors.ItemCounted, errors.OnlyUnitWithdraws]
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -139,7 +139,7 @@ class ExtendSitting(OnSitting):
     reason: Reason
     endpoint = Endpoint("/extension", "Extend the council's voting")
     example = {"until": "2023-12-15T17:00:00+07:00", "reason": "Chờ hai đơn vị"}
-    refusals = (errors.BallotClosed, errors.DeadlineInPast, errors.DeadlineNotLater)
+    refusals = [errors.BallotClosed, errors.DeadlineInPast, errors.DeadlineNotLater]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         check_deadline_extension(self.until, case.closes_at, act.at)
@@ -153,7 +153,7 @@ class Postpone(OnSitting):
     reason: Reason
     endpoint = Endpoint("/postponement", "Postpone a sitting")
     example = {"meets_at": "2024-01-18T08:00:00+07:00", "reason": "Trùng kỳ họp HĐND"}
-    refusals = (errors.DeadlineInPast,)
+    refusals = [errors.DeadlineInPast]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         return postpone_sitting(case, self.meets_at, act, self.reason)
@@ -182,7 +182,7 @@ class TakeBackSittingAct(OnSitting):
     """The sitting as it was before that act."""
     endpoint = Endpoint("/taking-back", "Undo the last step at a sitting")
     example = {"remark": "Bấm nhầm."}
-    refusals = (errors.ActedOnSince, errors.BallotClosed)
+    refusals = [errors.ActedOnSince, errors.BallotClosed]
 
     def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         permission, before = self.require_permission(case, act.at), self.before

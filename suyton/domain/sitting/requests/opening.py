@@ -65,13 +65,13 @@ class AddItems(OnSitting):
     """The rules of these nominations' awards. None in older workflow histories, where the editions had to be equal."""
     endpoint = Endpoint("/items", "Add items to an agenda")
     example = {"nomination_ids": [EXAMPLE_ID]}
-    refusals = (
+    refusals = [
         errors.ListVotedOn,
         errors.NoCandidates,
         errors.NominationNotReady,
         errors.NotForThisBody,
         errors.MixedRules,
-    )
+    ]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not sitting_items.can_add_items(case):
@@ -128,7 +128,7 @@ class RecordPresence(OnSitting):
                "postpone_to": "2024-01-18T08:00:00+07:00",
                "place": "Hội trường Sở Giáo dục và Đào tạo",
                "tellers": ["Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"]}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.PaperCountPending,
         errors.SittingNotYet,
         errors.NotASeat,
@@ -136,7 +136,7 @@ class RecordPresence(OnSitting):
         errors.NoCandidates,
         errors.NewTimeMissing,
         errors.DeadlineInPast,
-    )
+    ]
 
     @property
     def possible_audit_tags(self) -> frozenset[str]:
@@ -196,7 +196,7 @@ class CorrectPresence(OnSitting):
     """See ``Sitting.asks_absent_only``."""
     endpoint = Endpoint("/presence-correction", "Correct who is present")
     example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
-    refusals = (errors.NotASeat, errors.MemberCame, errors.AlreadyVoted, errors.BallotClosed, errors.QuorumLost)
+    refusals = [errors.NotASeat, errors.MemberCame, errors.AlreadyVoted, errors.BallotClosed, errors.QuorumLost]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         check_voting_open(case, act.at)

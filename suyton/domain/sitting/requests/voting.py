@@ -31,7 +31,7 @@ class OpenItem(OnSitting):
 
     nomination_id: str
     endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
-    refusals = (errors.NotByItem, errors.ItemOpen, errors.ItemUnknown, errors.ItemCounted, errors.BallotClosed)
+    refusals = [errors.NotByItem, errors.ItemOpen, errors.ItemUnknown, errors.ItemCounted, errors.BallotClosed]
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -59,7 +59,7 @@ class CloseItem(OnSitting):
 
     ballot_id: str
     endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
-    refusals = (errors.ItemUnknown,)
+    refusals = [errors.ItemUnknown]
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -83,7 +83,7 @@ class GiveOpinion(OnSitting):
     """The answer on each item that ``choices`` leaves out."""
     endpoint = Endpoint("/opinions", "Give a written opinion")
     example = {"choices": {EXAMPLE_ID: "yes"}, "remark": ""}
-    refusals = (
+    refusals = [
         errors.NotASeat,
         errors.NotAbsent,
         errors.AlreadyVoted,
@@ -92,7 +92,7 @@ class GiveOpinion(OnSitting):
         errors.PaperForeign,
         errors.NotAMark,
         errors.TooManyMarks,
-    )
+    ]
 
     def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -121,7 +121,7 @@ class RecordOpinion(OnSitting):
     endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
     example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
                "paper": example_file("written_opinion", "phieu-y-kien.pdf")}  # fmt: skip
-    refusals = (
+    refusals = [
         errors.NotASeat,
         errors.NotAbsent,
         errors.AlreadyVoted,
@@ -132,7 +132,7 @@ class RecordOpinion(OnSitting):
         errors.TooManyMarks,
         errors.ScanMissing,
         errors.ScanOfAnotherMember,
-    )
+    ]
 
     def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -189,7 +189,7 @@ class RemoveOpinion(OnSitting):
     reason: Reason
     endpoint = Endpoint("/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper")
     example = {"reason": "Ghi nhầm thành viên."}
-    refusals = (errors.NotASeat, errors.NoOpinionEntered, errors.BallotClosed)
+    refusals = [errors.NotASeat, errors.NoOpinionEntered, errors.BallotClosed]
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
@@ -215,7 +215,7 @@ class BreakTie(OnSitting):
     endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
-    refusals = (errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue, errors.NotInTheChair)
+    refusals = [errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue, errors.NotInTheChair]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -243,7 +243,7 @@ class HoldSecondBallot(OnSitting):
     """Whether a void second ballot is held again."""
     endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
-    refusals = (errors.PaperCountPending, errors.NotInTheChair, errors.NoSecondBallot, errors.DeadlineInPast)
+    refusals = [errors.PaperCountPending, errors.NotInTheChair, errors.NoSecondBallot, errors.DeadlineInPast]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = require_chair_seat(case, act.actor)
@@ -302,7 +302,7 @@ class EnterPaperCount(OnSitting):
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
                "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
-    refusals = (errors.NotASeat, errors.MemberCame, errors.QuorumLost, *paper_count.ENTRY_REFUSALS)
+    refusals = [errors.NotASeat, errors.MemberCame, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
     prefers_own_role = True
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -345,7 +345,7 @@ class ConfirmPaperCount(OnSitting):
     """See ``EnterPaperCount.earliest``. The agenda may have changed since the entry."""
     earliest_cause: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
-    refusals = (errors.OwnPaperCount, errors.NotASeat, errors.QuorumLost, *paper_count.ENTRY_REFUSALS)
+    refusals = [errors.OwnPaperCount, errors.NotASeat, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
     prefers_own_role = True
 
     @classmethod
