@@ -179,21 +179,21 @@ def test_an_act_has_all_its_parts(kind):
 
 
 REQUEST_TUPLES = {
-    "decision.requests:REQUESTS": None,
-    "features.exemplars.requests:REQUESTS": "OpenExemplar",
-    "features.webhooks.model:REQUESTS": "Subscribe",
-    "movement.movement:REQUESTS": "LaunchMovement",
-    "nomination.requests:REQUESTS": None,
-    "person:REQUESTS": "AdmitPerson",
-    "record.requests:REQUESTS": None,
-    "round.requests:REQUESTS": None,
-    "round.sheets:SHEET_REQUESTS": None,
-    "sitting.requests:REQUESTS": None,
-    "units.own_rule_requests:OWN_RULE_REQUESTS": None,
-    "units.province_settings:REQUESTS": "FoundProvince",
-    "units.requests:REQUESTS": "FoundUnit",
+    "decision.requests:REQUESTS": [],
+    "features.exemplars.requests:REQUESTS": ["OpenExemplar"],
+    "features.webhooks.model:REQUESTS": ["Subscribe"],
+    "movement.movement:REQUESTS": ["LaunchMovement"],
+    "nomination.requests:REQUESTS": [],
+    "person:REQUESTS": ["AdmitPerson"],
+    "record.requests:REQUESTS": [],
+    "round.requests:REQUESTS": [],
+    "round.sheets:SHEET_REQUESTS": [],
+    "sitting.requests:REQUESTS": [],
+    "units.own_rule_requests:OWN_RULE_REQUESTS": [],
+    "units.province_settings:REQUESTS": ["FoundProvince"],
+    "units.requests:REQUESTS": ["FoundUnit", "FoundBloc", "RotateBloc"],
 }
-"""Each tuple of requests in the domain, with the request that it leaves out because that one creates the case."""
+"""Each tuple of requests in the domain, with those that it leaves out: they create the case, or act on a bloc."""
 
 
 @pytest.mark.parametrize(("path", "left_out"), REQUEST_TUPLES.items(), ids=REQUEST_TUPLES)
@@ -205,9 +205,10 @@ def test_each_request_class_is_in_its_tuple_once(path, left_out):
         name
         for part in (module, *(import_module(one.name) for one in parts))
         for name, one in inspect.getmembers(part, inspect.isclass)
-        if one.__module__ == part.__name__ and issubclass(one, BaseRequest) and "act" in vars(one) and name != left_out
+        if one.__module__ == part.__name__ and issubclass(one, BaseRequest) and "act" in vars(one)
     ]
-    assert sorted(one.__name__ for one in getattr(module, tuple_name)) == sorted(defined)
+    listed = [one.__name__ for one in getattr(module, tuple_name)]
+    assert sorted([*listed, *left_out]) == sorted(defined)
 
 
 def check_signal(row: Any) -> Iterator[str]:
