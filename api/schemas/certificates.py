@@ -24,10 +24,6 @@ class CertificateShown(BoundCertificate):
     problem: CertificateProblem | None = None
 
 
-# Generated clients know the schema by this name.
-CertificateShown.__name__ = CertificateShown.__qualname__ = "BoundCertificate"
-
-
 @dataclass(frozen=True)
 class BindingReceipt(Receipt):
     """The receipt for linking a signing certificate to its holder, with any problem that would stop it signing."""

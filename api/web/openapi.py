@@ -184,10 +184,13 @@ def build_problem_document(
 
 
 PUBLISHED_AS = {
+    "CertificateShown": ("BoundCertificate", "BoundCertificate"),
     "ExplanationLine": ("Line", "Line"),
+    "Listed_CertificateShown_": ("Listed_BoundCertificate_", "Listed[BoundCertificate]"),
     "LoggedEntry": ("suyton__transparency__proofs__Standing", "Standing"),
     "Notice": ("Notice-Output", "Notice"),
     "NoticePaper": ("Notice-Input", "Notice"),
+    "SigningBatchStatus": ("BatchStanding", "BatchStanding"),
     "StandIn": ("suyton__domain__sitting__state__StandIn", "StandIn"),
     "StationStanding": ("suyton__domain__nomination__explanation__Standing", "Standing"),
     "Substitute": ("suyton__domain__person__StandIn", "StandIn"),

@@ -52,8 +52,6 @@ class SigningBatchStatus(StrEnum):
     """The process that ran it died. It is not resumed."""
 
 
-# Generated clients know the schema by this name.
-SigningBatchStatus.__name__ = SigningBatchStatus.__qualname__ = "BatchStanding"
 RUNNING_BATCH_STATUSES = frozenset({SigningBatchStatus.RUNNING, SigningBatchStatus.STOPPING})
 
 
