@@ -19,7 +19,7 @@ from api.pages.admin import certificates, province_papers, province_signing, pro
 from api.pages.base import bulk_acts
 from api.pages.decisions import citations, decision_list, decisions, drafting, papers, signing, signing_trials
 from api.pages.history import history, recent, search
-from api.pages.home import api_docs, demo, home, live_events, personal, swagger_ui
+from api.pages.home import demo, home, live_events, personal, swagger_ui
 from api.pages.nominations import (
     allowances,
     casework,
@@ -86,7 +86,6 @@ ROUTERS = (
     statistics.router,
     yearly_tables.router,
     service_health.router,
-    api_docs.router,
     swagger_ui.router,
     demo.router,
     certificates.router,

@@ -17,8 +17,8 @@ from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
-from api.web.api_reference import GROUPS, get_operation_group
 from api.web.field_descriptions import describe_fields
+from api.web.openapi_tags import TAGS, get_operation_tag
 from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.version import VERSION
 from suyton.wording import Wording
@@ -250,7 +250,7 @@ def _encode_document() -> bytes:
 
 def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     """Build the document to store. It has no version, so that a release alone does not outdate it."""
-    document, wording = FastAPI.openapi(app), Wording.load()
+    document = FastAPI.openapi(app)
     del document["info"]["version"]
     describe_fields(document, app.routes)
     restore_published_schema_names(document)
@@ -260,8 +260,8 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
     deduplicate_schema_titles(schemas)
     _add_webhooks(document)
-    document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
-    document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
+    document["tags"] = [{"name": one} for one in TAGS]
+    document["externalDocs"] = {"description": "For people", "url": "/docs"}
     for path in document["paths"].values():
         for spec in path.values():
             _add_examples(spec)
@@ -269,7 +269,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
             _describe_file_response(spec)
             _mark_idempotency_key_required(spec)
             _add_size_and_cursor_error_docs(spec)
-            spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+            spec["tags"] = [get_operation_tag(spec["operationId"])]
     _share_problem_responses(document)
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)

@@ -3,13 +3,13 @@
 import json
 import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
-from api.web.api_reference import ROUTE_SECTIONS
 from api.web.openapi import KEY
+from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.wording import Wording
 
@@ -36,6 +36,40 @@ documents. The examples use the bloc `kinh-te`. A unit's id is also its officer'
 
 {accounts}
 """
+
+ROUTE_SECTIONS: Mapping[str, Sequence[tuple[str, Role | None]]] = {
+    "Begin": (("sign_in-issue_token", None), ("organisation-awards", None), ("work-tasks", None)),
+    "A bloc opens its year": (("units-rotate", Role.STANDING_OFFICER), ("rounds-open_round", Role.BLOC_LEADER)),
+    "A unit nominates": (
+        ("documents-store", Role.UNIT_OFFICER),
+        ("nominations-propose", Role.UNIT_OFFICER),
+        ("nominations-summary", None),
+    ),
+    "The bloc scores and votes": (
+        ("rounds-submit_self_score", Role.UNIT_OFFICER),
+        ("rounds-adopt_scores", Role.BLOC_LEADER),
+        ("rounds-open_ballot", Role.BLOC_LEADER),
+        ("rounds-get", None),
+        ("ballots-cast", Role.UNIT_OFFICER),
+    ),
+    "The standing body appraises what the bloc reports": (
+        ("rounds-report_round", Role.BLOC_LEADER),
+        ("nominations-pass_appraisal", Role.STANDING_OFFICER),
+    ),
+    "The council votes": (
+        ("sittings-convene", Role.COUNCIL_SECRETARY),
+        ("sittings-record_presence", Role.COUNCIL_SECRETARY),
+        ("sittings-get", None),
+        ("ballots-cast", Role.COUNCIL_MEMBER),
+    ),
+    "The vice-chairman signs": (
+        ("decisions-draft", Role.STANDING_OFFICER),
+        ("decisions-sign", Role.VICE_CHAIRMAN),
+        ("decisions-issue", Role.RECORDS_CLERK),
+    ),
+    "Audit": (("nominations-history", None), ("work-history", Role.AUDITOR)),
+}
+"""The operations that take a nomination from its proposal to its award, in order, and who calls each; None is anyone."""
 
 PROPOSAL_EXAMPLE = {
     "award_id": "provincial_certificate_of_merit",

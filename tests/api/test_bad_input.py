@@ -112,7 +112,7 @@ async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_refe
         ("/api/v1/token", " /api/v1/tokens."),
         ("/api/nominations", " /api/v1/nominations."),
         ("/v1/nominations", " /api/v1/nominations."),
-        ("/api/v1/nominations/n/approve", "/api/v1/docs"),
+        ("/api/v1/nominations/n/approve", " /docs"),
     ):
         answer = await office.client.post(path, headers=office.headers)
         assert (code(answer), advice in answer.json()["detail"]) == ((404, "not_found"), True), path

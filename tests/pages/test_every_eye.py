@@ -28,8 +28,6 @@ PAGES = {
         "/published",
         "/exemplars",
         f"/exemplars/{MODEL}",
-        "/api/v1/docs",
-        "/api/v1/docs/propose",
     ),
     "ban-dan-toc": (
         "/tasks",

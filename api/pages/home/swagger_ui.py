@@ -21,9 +21,16 @@ def redirect_to_openapi_document() -> Response:
     return RedirectResponse(f"{API_PREFIX}/openapi.json")
 
 
+@router.get(f"{API_PREFIX}/docs")
+@router.get(f"{API_PREFIX}/docs/{{group}}")
+def redirect_to_swagger_ui() -> Response:
+    """Keep the released addresses of the API's manual working."""
+    return RedirectResponse("/docs")
+
+
 @router.get("/docs")
 def show_swagger_ui(ctx: AnyContext) -> Response:
-    return ctx.render_page("manual/swagger.html")
+    return ctx.render_page("swagger.html")
 
 
 @router.get("/docs/{operations}.json")

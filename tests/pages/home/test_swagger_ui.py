@@ -2,11 +2,11 @@
 
 import json
 
+import pytest
 from jsonschema import Draft202012Validator
 from openapi_spec_validator import validate
 
-from api.web.api_reference import ROUTE_SECTIONS
-from api.web.swagger import EXAMPLE_PAPERS, TOKEN_PATH
+from api.web.swagger import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
 from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT
@@ -29,6 +29,18 @@ async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(wi
     published = (await without_temporal.get("/openapi.json", follow_redirects=True)).json()
     assert every["paths"].keys() == published["paths"].keys()
     assert TOKEN_PATH not in json.dumps(published), "the published document must stay as it is"
+
+
+async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(without_temporal):
+    document = (await without_temporal.get("/docs/all.json")).json()
+    used = {tuple(one["tags"]) for one in list_operations(document)}
+    assert used == {(tag["name"],) for tag in document["tags"]}
+
+
+@pytest.mark.parametrize("path", ["/docs", "/docs?q=withdraw", "/docs/propose"])
+async def test_a_released_address_of_the_manual_redirects_to_it(without_temporal, path):
+    answer = await without_temporal.get(API + path)
+    assert (answer.status_code, answer.headers["location"]) == (307, "/docs")
 
 
 async def test_each_example_of_the_route_fits_its_schema(without_temporal):
