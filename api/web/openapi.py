@@ -17,8 +17,8 @@ from pydantic import TypeAdapter
 
 from api import errors as faults
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
-from api.web.api_reference import GROUPS, get_operation_group
 from api.web.field_descriptions import describe_fields
+from api.web.openapi_tags import TAGS, get_operation_tag
 from api.web.route_docs import WORKFLOW_ACT_ERRORS, Error, build_example, get_errors
 from suyton.domain import errors
 from suyton.domain.event import EVENT_TYPES, build_event_schema
@@ -122,10 +122,13 @@ def build_problem_document(
 
 
 PUBLISHED_AS = {
+    "CertificateShown": ("BoundCertificate", "BoundCertificate"),
     "ExplanationLine": ("Line", "Line"),
+    "Listed_CertificateShown_": ("Listed_BoundCertificate_", "Listed[BoundCertificate]"),
     "LoggedEntry": ("suyton__transparency__proofs__Standing", "Standing"),
     "Notice": ("Notice-Output", "Notice"),
     "NoticePaper": ("Notice-Input", "Notice"),
+    "SigningBatchStatus": ("BatchStanding", "BatchStanding"),
     "StandIn": ("suyton__domain__sitting__state__StandIn", "StandIn"),
     "StationStanding": ("suyton__domain__nomination__explanation__Standing", "Standing"),
     "Substitute": ("suyton__domain__person__StandIn", "StandIn"),
@@ -185,7 +188,7 @@ def _encode_document() -> bytes:
 
 def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     """Build the document to store. It has no version, so that a release alone does not outdate it."""
-    document, wording = FastAPI.openapi(app), Wording.load()
+    document = FastAPI.openapi(app)
     del document["info"]["version"]
     routes = [
         (one.original_route, one.path_format)
@@ -200,8 +203,8 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
     deduplicate_schema_titles(schemas)
     _add_webhooks(document)
-    document["tags"] = [{"name": wording.format_message("en", f"manual.{one}")} for one in GROUPS]
-    document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
+    document["tags"] = [{"name": one} for one in TAGS]
+    document["externalDocs"] = {"description": "For people", "url": "/docs"}
     error_responses = document["components"].setdefault("responses", {})
     for route, path in routes:
         (spec,) = (document["paths"][path][method.lower()] for method in route.methods or ())
@@ -210,7 +213,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
         _replace_stream_item_schemas(spec)
         _describe_file_response(spec)
         _mark_idempotency_key_required(spec)
-        spec["tags"] = [wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
+        spec["tags"] = [get_operation_tag(spec["operationId"])]
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)
     _open_response_enums(document)
