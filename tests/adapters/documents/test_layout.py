@@ -16,6 +16,9 @@ from tests.papers.earlier import EARLIER
 from tests.papers.samples import GRANT, OFFICE, long_grant, paper_content
 
 MM = 72 / 25.4
+# In millimetres, on a page of 210 by 297.
+LEFT_MARGIN, RIGHT_EDGE, TOP_MARGIN, BOTTOM_EDGE = 30, 210 - 20, 20, 297 - 25
+FIRST_LINE_INDENT = 12.7
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
 
 
@@ -62,11 +65,11 @@ def extract_glyphs(page: pypdfium2.PdfPage) -> Iterator[Glyph]:
         yield Glyph(sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face)
 
 
-def pages_of(name: str) -> list[Page]:
-    return measured(sample_pdf(name))
+def measure_sample(name: str) -> list[Page]:
+    return measure_pages(sample_pdf(name))
 
 
-def measured(pdf: bytes) -> list[Page]:
+def measure_pages(pdf: bytes) -> list[Page]:
     document = pypdfium2.PdfDocument(pdf)
     found = [Page(page.get_width() / MM, page.get_height() / MM, tuple(extract_glyphs(page))) for page in document]
     document.close()
@@ -75,26 +78,26 @@ def measured(pdf: bytes) -> list[Page]:
 
 @pytest.mark.parametrize("name", PORTRAIT)
 def test_a_paper_is_a4_with_the_margins_of_the_decree(name):
-    for page in pages_of(name):
+    for page in measure_sample(name):
         assert (page.width, page.height) == pytest.approx((210, 297), abs=0.2)
         # The code for verification stands below, the page's number above.
         body = [glyph for glyph in page.letters if glyph.size > 8 and glyph.bottom > 18]
-        assert min(glyph.left for glyph in body) >= 29.5
-        assert max(glyph.right for glyph in body) <= 191, "a leaning letter may lean out"
-        assert min(glyph.top for glyph in body) >= 17, "marks stand above capitals"
-        assert max(glyph.bottom for glyph in body) <= 272.5
+        assert min(glyph.left for glyph in body) >= LEFT_MARGIN - 0.5
+        assert max(glyph.right for glyph in body) <= RIGHT_EDGE + 1, "a leaning letter may lean out"
+        assert min(glyph.top for glyph in body) >= TOP_MARGIN - 3, "marks stand above capitals"
+        assert max(glyph.bottom for glyph in body) <= BOTTOM_EDGE + 0.5
 
 
 @pytest.mark.parametrize("name", ["certificate", "certificate_overprint"])
-def test_a_certificate_is_a4_lying_crosswise(name):
-    pages = pages_of(name)
+def test_a_certificate_is_a4_landscape(name):
+    pages = measure_sample(name)
     assert len(pages) == 2, "one for each recipient"
     for page in pages:
         assert (page.width, page.height) == pytest.approx((297, 210), abs=0.2)
 
 
 def test_sizes_and_faces_are_those_of_the_decree():
-    page, last = pages_of("decision")
+    page, last = measure_sample("decision")
     bold, plain = "LiberationSerif-Bold", "LiberationSerif"
     assert page.style("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") == {(12, bold)}
     assert page.style("Độc lập - Tự do - Hạnh phúc") == {(13, bold)}
@@ -110,46 +113,46 @@ def test_sizes_and_faces_are_those_of_the_decree():
 
 
 def test_the_national_name_stands_on_the_right_and_the_body_on_the_left():
-    page = pages_of("decision")[0]
+    page = measure_sample("decision")[0]
     national, body = page.find_glyphs("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.find_glyphs("TỈNH BẮC KẠN")
     assert min(glyph.left for glyph in national) > max(glyph.right for glyph in body)
     assert abs(national[0].bottom - page.find_glyphs("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5
 
 
 def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_top_margin():
-    pages = pages_of("decision_with_list")
-    assert [glyph.sign for glyph in pages[0].letters if glyph.bottom < 20] == []
+    pages = measure_sample("decision_with_list")
+    assert [glyph.sign for glyph in pages[0].letters if glyph.bottom < TOP_MARGIN] == []
     for number, page in enumerate(pages[1:], start=2):
-        above = [glyph for glyph in page.letters if glyph.bottom < 20]
+        above = [glyph for glyph in page.letters if glyph.bottom < TOP_MARGIN]
         assert "".join(glyph.sign for glyph in above) == str(number)
-        assert (above[0].left + above[-1].right) / 2 == pytest.approx(110, abs=0.5)
+        assert (above[0].left + above[-1].right) / 2 == pytest.approx((LEFT_MARGIN + RIGHT_EDGE) / 2, abs=0.5)
         assert {glyph.size for glyph in above} == {13}
 
 
 def test_a_table_repeats_its_heading_on_every_page_it_reaches():
-    listed = pages_of("decision_with_list")[1:]
+    listed = measure_sample("decision_with_list")[1:]
     assert len(listed) == 2
     for page in listed:
         assert page.style("Tiền thưởng (đồng)") == {(12, "LiberationSerif-Bold")}
 
 
-def test_lines_of_the_text_begin_a_finger_in():
-    page = pages_of("decision")[0]
+def test_the_first_line_of_a_paragraph_is_indented():
+    page = measure_sample("decision")[0]
     for words in ("Căn cứ Luật Thi đua", "Điều 1.", "Điều 2."):
-        assert page.find_glyphs(words)[0].left == pytest.approx(30 + 12.7, abs=0.6)
+        assert page.find_glyphs(words)[0].left == pytest.approx(LEFT_MARGIN + FIRST_LINE_INDENT, abs=0.6)
 
 
 def test_text_printed_over_stands_where_the_office_measured_it():
-    name = pages_of("certificate_overprint")[1].find_glyphs("Bà Nguyễn Thị Phượng Huyền")
+    name = measure_sample("certificate_overprint")[1].find_glyphs("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(30 + 237 / 2, abs=0.5)
     plain = next(glyph for glyph in name if glyph.sign == "N")
     assert plain.top == pytest.approx(96, abs=0.6)
 
 
-def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data():
+def test_an_overprint_follows_the_offices_sheet_size_and_printer_offset():
     kind, content = DRAWN["certificate_overprint"]
     stock = {"width": 400, "height": 300, "shift_right": 2, "shift_down": -3}
-    page = measured(render_paper(content | {"stock": stock}, kind).pdf)[1]
+    page = measure_pages(render_paper(content | {"stock": stock}, kind).pdf)[1]
     assert (page.width, page.height) == pytest.approx((400, 300), abs=0.2)
     name = page.find_glyphs("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(32 + 237 / 2, abs=0.5)
@@ -175,11 +178,11 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     one = GRANT.recipients[1]
     for names in range(1, 11):
         named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
-        pages = measured(render_paper(paper_content(named)).pdf)
+        pages = measure_pages(render_paper(paper_content(named)).pdf)
         assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"
         for page in pages[:-1]:
             text = [glyph.bottom for glyph in page.letters if glyph.size > 8]
-            assert max(text) > 272 - 30, f"{names} names leave a gap"
+            assert max(text) > BOTTOM_EDGE - 30, f"{names} names leave a gap"
 
 
 @pytest.mark.parametrize("name", ["submission_letter_for_a_person", "submission_to_chairman"])

@@ -17,6 +17,7 @@ from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import act, later, officer
 from tests.adapters.persistence.signing_walk import to_be_signed
+from tests.support.statements import sent_to
 
 
 @pytest.fixture
@@ -82,7 +83,11 @@ def test_paging_shows_every_nomination_once(filled, limit):
 def test_nominations_are_found_by_their_ids_in_one_query(filled):
     listed = filled.records.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
-    assert filled.records.find_nominations_by_id([*ids, "none"]) == {one.id: one for one in listed}
+    with sent_to(filled.engine) as statements:
+        found = filled.records.find_nominations_by_id([*ids, "none"])
+    assert found == {one.id: one for one in listed}
+    assert len(found) > 1
+    assert len(statements) == 1
     assert filled.records.find_nominations_by_id([]) == {}
 
 

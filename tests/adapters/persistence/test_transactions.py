@@ -40,7 +40,7 @@ def test_any_other_error_of_the_database_passes_unchanged(database):
         session.execute(text("SELECT nothing FROM nowhere"))
 
 
-def named(database: Database) -> set[str]:
+def list_unit_names(database: Database) -> set[str]:
     return {unit.name for unit in database.records.list_units()}
 
 
@@ -51,10 +51,10 @@ def add_unit(database: Database, unit_id: str) -> None:
 
 def test_all_queries_in_one_snapshot_see_the_same_data(database):
     with database.read_snapshot():
-        before = named(database)
+        before = list_unit_names(database)
         add_unit(database, "of-somebody-else")
-        assert named(database) == before
-    assert named(database) == before | {"of-somebody-else"}
+        assert list_unit_names(database) == before
+    assert list_unit_names(database) == before | {"of-somebody-else"}
 
 
 def test_what_is_written_within_a_snapshot_is_seen_at_once(database):
@@ -69,24 +69,24 @@ def test_a_failed_query_leaves_the_snapshot_usable(database):
     with database.read_snapshot():
         with pytest.raises(Unrecordable):
             database.accounts.get_account("\ud800")
-        assert named(database) == set()
+        assert list_unit_names(database) == set()
 
 
 def test_a_reader_that_outlives_a_snapshot_queries_afresh(database):
     with database.read_snapshot() as end:
-        before = named(database)
+        before = list_unit_names(database)
         end()
         add_unit(database, "later")
-        assert named(database) == before | {"later"}
+        assert list_unit_names(database) == before | {"later"}
 
 
 def test_a_snapshot_within_another_sees_the_same_and_does_not_end_it(database):
     with database.read_snapshot():
-        before = named(database)
+        before = list_unit_names(database)
         add_unit(database, "later")
         with database.read_snapshot():
-            assert named(database) == before
-        assert (named(database), database.connections_in_use) == (before, 1)
+            assert list_unit_names(database) == before
+        assert (list_unit_names(database), database.connections_in_use) == (before, 1)
 
 
 def test_a_query_outside_the_snapshot_leaves_no_connection_taken(database):
@@ -98,11 +98,11 @@ def test_a_query_outside_the_snapshot_leaves_no_connection_taken(database):
         assert database.connections_in_use == 1
 
 
-def test_a_connection_has_transactions_again_after_a_single_query(database):
+def test_a_failed_write_is_rolled_back_on_a_connection_that_ran_a_query_without_a_transaction(database):
     database.records.list_provinces()
-    before = named(database)
+    before = list_unit_names(database)
     with suppress(KeyError), Transactions(database.engine).open_write_session() as session:
         session.add(UnitRow(id="undone", name="", short_name="", province_id=""))
         session.flush()
         raise KeyError
-    assert named(database) == before
+    assert list_unit_names(database) == before

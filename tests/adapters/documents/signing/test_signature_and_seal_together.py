@@ -112,6 +112,7 @@ def test_nothing_may_follow_a_certification_at_level_1(kit):
 @pytest.mark.parametrize("certify", [None, MDPPerm.FILL_FORMS])
 def test_no_other_permission_comes_in_with_a_signature(kit, certify):
     revision = Revision(kit.paper)
+    # A certification adds /DocMDP to /Perms. /UR3 would grant usage rights in Adobe Reader.
     revision.root["/Perms"] = DictionaryObject({NameObject("/UR3"): DictionaryObject()})
     revision.update_root()
     signed = signed_outside(kit, revision.serialize_pdf(), SIGNATURE, certify=certify)

@@ -131,7 +131,7 @@ def test_secrets_are_stored_as_hashes_only(known):
     assert not [row for row in stored if cookie in row or bearer in row]
 
 
-def test_an_inactive_account_opens_nothing(known):
+def test_an_inactive_account_is_refused_by_password_session_and_token(known):
     cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
@@ -153,7 +153,7 @@ def test_an_actor_holds_all_their_appointments(known):
     assert known.accounts.get_actor("ban-dan-toc").appointments == (first, ended)
 
 
-def test_somebody_unknown_is_unknown(database):
+def test_an_account_that_does_not_exist_cannot_be_read_appointed_or_signed_in(database):
     appointment = Appointment(Role.UNIT_OFFICER, "x", LONG_AGO)
     with pytest.raises(Unknown):
         database.accounts.get_account("x")

@@ -11,33 +11,35 @@ from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, W
 from suyton.domain.procedure import Act
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, later, someone
 
-SOON_OVER = replace(ASSIGNMENT, valid_to=later(hours=1))
+VALID_FOR_AN_HOUR = replace(ASSIGNMENT, valid_to=later(hours=1))
 
 
-def _end(key: str, actor: Actor, at: datetime) -> Act:
+def build_revocation(key: str, actor: Actor, at: datetime) -> Act:
     return Act(key, actor, at, "Đi học dài hạn")
 
 
-def test_giving_twice_gives_once_even_after_it_has_run_out(database):
-    first = database.accounts.record_signing_assignment(SOON_OVER, CHAIRMAN, "give", NOW)
-    assert database.accounts.record_signing_assignment(SOON_OVER, CHAIRMAN, "give", later(days=9)) == first
-    assert len(database.records.list_chain_entries("assignment:a1")) == 1
+def test_a_retried_assignment_is_recorded_once_even_after_it_has_expired(database):
+    first = database.accounts.record_signing_assignment(VALID_FOR_AN_HOUR, CHAIRMAN, "give", NOW)
+    assert database.accounts.record_signing_assignment(VALID_FOR_AN_HOUR, CHAIRMAN, "give", later(days=9)) == first
+    assert len(database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}")) == 1
 
 
-def test_ending_twice_ends_once_and_answers_the_same(database):
+def test_a_retried_revocation_is_recorded_once_and_returns_the_same_receipt(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
-    first = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
-    assert database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=2))) == first
+    first = database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, later(hours=1)))
+    assert (
+        database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, later(hours=2))) == first
+    )
     (stored,) = database.accounts.list_signing_assignments("bac-kan")
     assert stored.valid_to == later(hours=1)
     with pytest.raises(WrongStage):
-        database.accounts.revoke_assignment("a1", _end("end again", CHAIRMAN, later(hours=2)))
+        database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end again", CHAIRMAN, later(hours=2)))
 
 
 def test_a_key_belongs_to_one_act_of_one_person(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     with pytest.raises(IdempotencyKeyReused):
-        database.accounts.revoke_assignment("a1", _end("give", CHAIRMAN, NOW))
+        database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("give", CHAIRMAN, NOW))
     with pytest.raises(IdempotencyKeyReused):
         database.accounts.record_signing_assignment(ASSIGNMENT, SIGNER, "give", NOW)
 
@@ -46,7 +48,7 @@ def test_a_refused_assignment_leaves_nothing_behind(database):
     with pytest.raises(NotAuthorised):
         database.accounts.record_signing_assignment(ASSIGNMENT, SIGNER, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == ()
-    assert database.records.list_chain_entries("assignment:a1") == ()
+    assert database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}") == ()
 
 
 def test_no_account_may_bear_the_name_of_the_process(database):
@@ -57,19 +59,19 @@ def test_no_account_may_bear_the_name_of_the_process(database):
 def test_both_acts_are_in_the_audit_log_with_the_signer(database):
     given = database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
-    ended = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
-    chain = database.records.list_chain_entries("assignment:a1")
+    ended = database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, later(hours=1)))
+    chain = database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}")
     assert [hashed.hash for hashed in chain] == [given.hash, ended.hash]
     assert [hashed.entry.tag for hashed in chain] == ["chairman:assignment:given", "chairman:assignment:revoked"]
     assert {hashed.entry.facts["signer"] for hashed in chain} == {SIGNER.account_id}
 
 
-def test_an_assignment_that_is_there_or_not_there(database):
+def test_an_existing_assignment_cannot_be_created_and_an_unknown_one_cannot_be_revoked(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     with pytest.raises(IdempotencyKeyReused):
         database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give again", NOW)
     with pytest.raises(Unknown):
-        database.accounts.revoke_assignment("a9", _end("end", CHAIRMAN, NOW))
+        database.accounts.revoke_assignment("a9", build_revocation("end", CHAIRMAN, NOW))
 
 
 def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
@@ -80,7 +82,7 @@ def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "k1", NOW)
     for actor in (SIGNER, elsewhere, someone("chu-tich")):
         with pytest.raises(NotAuthorised):
-            database.accounts.revoke_assignment("a1", _end("k2", actor, NOW))
+            database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("k2", actor, NOW))
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
 
 
@@ -90,7 +92,9 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
         one = replace(ASSIGNMENT, id=name, valid_from=later(days=start), valid_to=later(days=end))
         database.accounts.record_signing_assignment(one, CHAIRMAN, name, NOW)
     now = later(hours=1)
-    receipts = {database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"}
+    receipts = {
+        database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, now)).hash for _ in "12"
+    }
     ends = {one.id: one.valid_to for one in database.accounts.list_signing_assignments("bac-kan")}
     assert ends == {"a1": now, "live": now, "inside": now, "after": later(days=20)}
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", now) is None
@@ -98,9 +102,9 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
     assert list(database.records.find_broken_audit_links()) == []
 
 
-def test_revoking_a_coming_assignment_leaves_the_live_one(database):
+def test_revoking_a_future_assignment_leaves_the_current_one(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     coming = replace(ASSIGNMENT, id="a2", valid_from=later(days=1))
     database.accounts.record_signing_assignment(coming, CHAIRMAN, "give", NOW)
-    database.accounts.revoke_assignment("a2", _end("end", CHAIRMAN, NOW))
+    database.accounts.revoke_assignment("a2", build_revocation("end", CHAIRMAN, NOW))
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT

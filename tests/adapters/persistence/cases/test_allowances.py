@@ -116,7 +116,7 @@ class Office(Registrar):
         today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
         return self.done(draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment))
 
-    def count_use(self, case):
+    def list_used_and_allowed(self, case):
         return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
 
     def list_excesses(self):
@@ -151,7 +151,7 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
     with pytest.raises(AllowanceUsedUp):
         office.undo(refused)
     office.by_unit(third, Withdraw, "Rút")
-    assert office.count_use(office.undo(refused)) == [(1, 1)]
+    assert office.list_used_and_allowed(office.undo(refused)) == [(1, 1)]
 
 
 def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(office):
@@ -195,17 +195,17 @@ def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_exce
     assert office.list_excesses() == [(over.id, "Chống dịch")]
     for number, terms, size in ((20, {}, 20), (1, {}, 2), (9, {"per": AllowanceScope.YEAR}, 2)):
         office.set_allowance(number, **terms)
-        assert office.count_use(case) == [(2, size)]
+        assert office.list_used_and_allowed(case) == [(2, size)]
 
 
 def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(office):
     office.use_rules(FIGHTER, number=1, **PER_UNIT)
     case = office.propose("an")
     office.use_rules(FIGHTER, number=2, **PER_UNIT)
-    assert office.count_use(case) == [(1, 1)]  # another province's page may have made that edition
+    assert office.list_used_and_allowed(case) == [(1, 1)]  # another province's page may have made that edition
     of_file = replace(office.rulebook, pack_id=office.rulebook.pack_id.partition("+")[0] + "+bac-kan.2")
     office.database.rulebooks.save_rulebooks([of_file], datetime.now(UTC))
-    assert office.count_use(case) == [(1, 2)]
+    assert office.list_used_and_allowed(case) == [(1, 2)]
 
 
 def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
@@ -250,7 +250,7 @@ def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_all
     loser = office.by_office(loser, AnswerComplaint, True, "Đúng")
     loser = office.process(loser, A.PLACE_ON_FRESH_BALLOT, A.ACCLAIM, A.REPORT)
 
-    assert office.count_use(loser) == [(2, 1)]
+    assert office.list_used_and_allowed(loser) == [(2, 1)]
     office.appraise(winner)
     office.by_office(office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
     (excess,) = office.database.excesses.list_cases_over_allowance(2023)
@@ -263,12 +263,12 @@ def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_
         office.propose(f"nguoi-{number}", WORKER)
     on_initiative = {"award_id": GRASSROOTS, "ground_id": "recognised_initiative"}
     first = office.propose("nguoi-0", **on_initiative)
-    assert office.count_use(first) == [(1, 1)]
+    assert office.list_used_and_allowed(first) == [(1, 1)]
     second = office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
     assert office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
 
-    assert office.count_use(office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")) == []
-    assert office.count_use(first) == [(2, 0)]
+    assert office.list_used_and_allowed(office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")) == []
+    assert office.list_used_and_allowed(first) == [(2, 0)]
 
 
 @pytest.mark.parametrize("ground_id", ["", "recognised_initiative"])
@@ -290,9 +290,9 @@ def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(o
         records.declare(name, f"f-{name}", Honour(WORKER, YEAR), None, unit, "declare", office.now)
         records.confirm(name, f"f-{name}", standing, "confirm", office.now)
     case = office.propose(names[0], GRASSROOTS, ground_id="recognised_initiative")
-    assert office.count_use(case) == [(1, 1)]
+    assert office.list_used_and_allowed(case) == [(1, 1)]
     records.strike(names[1], f"f-{names[1]}", "Ghi nhầm", standing, "strike", office.now)
-    assert office.count_use(case) == [(1, 0)]
+    assert office.list_used_and_allowed(case) == [(1, 0)]
 
 
 def test_an_award_that_was_imported_by_name_takes_a_place(office):
@@ -300,10 +300,10 @@ def test_an_award_that_was_imported_by_name_takes_a_place(office):
     records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
     office.propose("binh", WORKER, year=YEAR - 1)  # creates the record
     case = office.propose("an")
-    [(used, size)] = office.count_use(case)
+    [(used, size)] = office.list_used_and_allowed(case)
     records.declare("binh", "f", Honour("Chiến sỹ thi đua cấp tỉnh", YEAR), None, unit, "declare", office.now)
     records.confirm("binh", "f", standing, "confirm", office.now)
-    assert office.count_use(case) == [(used + 1, size)]
+    assert office.list_used_and_allowed(case) == [(used + 1, size)]
 
 
 def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):

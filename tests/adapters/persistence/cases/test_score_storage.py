@@ -22,7 +22,7 @@ from tests.support.people import person
 OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
 
 
-def adopted(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
+def record_table(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
     step = done(before, adopting(LEADER, table, "Sửa"), key)
     database.cases.record_round(step)
     return step.state
@@ -31,7 +31,7 @@ def adopted(database: Database, before: BlocRound, table: ScoreTable, key: str) 
 def with_table(database: Database) -> BlocRound:
     opened = samples.opened_round()
     database.cases.record_round(opened)
-    return adopted(database, opened.state, TABLE, "table")
+    return record_table(database, opened.state, TABLE, "table")
 
 
 def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
@@ -53,7 +53,7 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     assert database.records.get_round(round_.id).table == replace(TABLE, version=1)
 
 
-def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database):
+def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(database):
     round_ = with_table(database)
     for place in (0, 1):
         step = self_scored(round_, place, f"self{place}")
@@ -66,13 +66,12 @@ def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database):
 
 
 def test_every_version_of_the_table_is_stored(database):
-    round_ = with_table(database)
-    round_ = adopted(database, round_, replace(TABLE, bonus_maximum=Decimal(3)), "again")
+    first = with_table(database)
+    second = record_table(database, first, replace(TABLE, bonus_maximum=Decimal(3)), "again")
+    query = select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content).order_by(ScoreTableRow.version)
     with database.engine.connect() as connection:
-        rows = connection.execute(select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content)).all()
-    assert [(row.version, row.content.sha256) for row in rows] == [(row.version, row.sha256) for row in rows]
-    assert len(rows) == 2
-    assert rows[-1].content == round_.table
+        rows = connection.execute(query).all()
+    assert rows == [(1, first.table.sha256, first.table), (2, second.table.sha256, second.table)]
 
 
 def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):

@@ -50,19 +50,19 @@ def judge(office, case):
     return appraisal.judge_nomination_eligibility(case, evidence, office.rulebook, office.now).verdict
 
 
-def is_asked_why(office, case):
+def needs_remark_on_namesake(office, case):
     return any(one.code == "one_reward.namesake" for one in judge(office, case).findings)
 
 
-def on_day(month, day):
+def achieved_on(month, day):
     return dict.fromkeys(("achieved_from", "achieved_to"), date(YEAR, month, day))
 
 
 @pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])
 def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(office, name):
     first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
-    assert is_asked_why(office, first)
-    assert is_asked_why(office, second)
+    assert needs_remark_on_namesake(office, first)
+    assert needs_remark_on_namesake(office, second)
     cases = office.appraise(first), office.appraise(second)
     assert [list_codes(office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
     awarded = office.signal_award(office.entered(office.drafted(*cases), 1))
@@ -84,24 +84,24 @@ def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules
 @pytest.mark.parametrize(
     ("first", "second"),
     [
-        ({"deed": "fire", **on_day(3, 1)}, on_day(8, 1)),
+        ({"deed": "fire", **achieved_on(3, 1)}, achieved_on(8, 1)),
         ({"birth": "1980"}, {"birth": "1991"}),
         ({"subject_name": "Lê Thị Hành", "deed": "fire"}, {}),
         ({"subject_name": "Lê Thị Hành", "kind": CommendationKind.MOVEMENT}, {"kind": CommendationKind.MOVEMENT}),
         ({"kind": CommendationKind.MERIT, "achievement_id": ""},) * 2,
     ],
 )
-def test_true_namesakes_cost_nobody_anything(office, first, second):
+def test_namesakes_who_are_clearly_two_people_raise_no_doubt(office, first, second):
     office.passed("a", **{"deed": "flood"} | first)
     case = office.propose("b", "flood", unit_id=OTHER_UNIT, **second)
-    assert not is_asked_why(office, case)
+    assert not needs_remark_on_namesake(office, case)
     assert [code for code in list_codes(office, case) if code.startswith("namesake")] == []
 
 
 def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(office):
     first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT)
     office.done(first, Withdraw(office.actor(first.unit_id), "Trùng"))
-    assert not is_asked_why(office, second)
+    assert not needs_remark_on_namesake(office, second)
 
 
 def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(office):
@@ -111,16 +111,16 @@ def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(office):
     assert "namesake.award_granted" in read_unmet(office, office.awarded(case, 1))
 
 
-@pytest.mark.parametrize("dates", [on_day(8, 2), {}])
+@pytest.mark.parametrize("dates", [achieved_on(8, 2), {}])
 def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office, dates):
-    office.propose("a", "cuu-nguoi", **on_day(8, 1))
+    office.propose("a", "cuu-nguoi", **achieved_on(8, 1))
     case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
-    assert (is_asked_why(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
+    assert (needs_remark_on_namesake(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
 
 
-def test_one_birthday_shows_a_namesakes_deed_of_any_day(office):
-    office.propose("a", "cuu-nguoi", birth="1980-05-01", **on_day(6, 4))
-    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **on_day(9, 20))
+def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_months_apart(office):
+    office.propose("a", "cuu-nguoi", birth="1980-05-01", **achieved_on(6, 4))
+    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **achieved_on(9, 20))
     assert list_codes(office, case) == ["namesake.similar"]
 
 
@@ -199,7 +199,7 @@ def test_an_unconfirmed_measure_is_shown_until_it_is_struck(office, fact, code):
     assert list_codes(office, case) == []
 
 
-def test_a_title_shows_that_another_is_printed_until_that_is_entered(office):
+def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_entered(office):
     def draft_title(deed):
         case = office.passed("a", deed)
         Awards(office.database).rewrite(case.chain, award_id=FIGHTER)
@@ -223,8 +223,8 @@ def test_a_title_shows_that_another_is_printed_until_that_is_entered(office):
 
 @pytest.mark.parametrize("is_issued", [False, True])
 def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(office, is_issued):
-    first = office.passed("a", "cuu-nguoi", **on_day(6, 10))
-    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **on_day(6, 11))
+    first = office.passed("a", "cuu-nguoi", **achieved_on(6, 10))
+    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **achieved_on(6, 11))
     if is_issued:
         office.awarded(first, 1)
     office.join("a", "b")

@@ -9,40 +9,44 @@ from suyton.domain.errors import ReadOtherwise
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
 
-WHO = "pho-chu-tich"
+SIGNER = "pho-chu-tich"
 LISTED = [samples.at_stage(NominationStage.AWAITING_DECISION, unit).state for unit in ("u1", "u2")]
 DRAFT = samples.drafted(tuple(LISTED)).state
+# The SHA-256 of three different renderings of the draft.
+FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64
 
 
-def test_a_paper_is_read_until_it_says_something_else(database):
-    read = database.read_papers
-    assert read.find_read_status(WHO, [DRAFT.id]) == {}
-    read.record_paper_read(WHO, DRAFT, "a" * 64)
-    read.record_paper_read(WHO, DRAFT, "a" * 64)
-    assert read.find_read_status(WHO, [DRAFT.id, "d-gone"])[DRAFT.id].is_content_unchanged(replace(DRAFT, revision=7))
-    assert read.find_read_status("chu-tich", [DRAFT.id]) == {}
+def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(database):
+    read_papers = database.read_papers
+    assert read_papers.find_read_status(SIGNER, [DRAFT.id]) == {}
+    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    assert read_papers.find_read_status(SIGNER, [DRAFT.id, "d-gone"])[DRAFT.id].is_content_unchanged(
+        replace(DRAFT, revision=7)
+    )
+    assert read_papers.find_read_status("chu-tich", [DRAFT.id]) == {}
     shorter = replace(DRAFT, recipients=DRAFT.recipients[1:])
-    assert not read.find_read_status(WHO, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
-    read.record_paper_read(WHO, shorter, "b" * 64)
-    assert read.find_read_status(WHO, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
+    assert not read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
+    read_papers.record_paper_read(SIGNER, shorter, SECOND_HASH)
+    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
 
 
-def test_what_is_left_for_later_stays_left_while_it_is_read_again(database):
-    read = database.read_papers
-    read.set_left_for_later(WHO, DRAFT.id, True)
-    read.record_paper_read(WHO, DRAFT, "a" * 64)
-    assert read.find_read_status(WHO, [DRAFT.id])[DRAFT.id].is_left
-    read.set_left_for_later(WHO, DRAFT.id, False)
-    assert not read.find_read_status(WHO, [DRAFT.id])[DRAFT.id].is_left
+def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
+    read_papers = database.read_papers
+    read_papers.set_left_for_later(SIGNER, DRAFT.id, True)
+    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
+    read_papers.set_left_for_later(SIGNER, DRAFT.id, False)
+    assert not read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
 
 
-def test_a_file_that_an_api_client_fetched_is_unread_but_no_other_is_signed(database):
-    read, rendered = database.read_papers, DocumentReference("b" * 64, 9, "application/pdf")
-    read.record_paper_read(WHO, DRAFT, "a" * 64)
-    read.record_api_download(WHO, DRAFT.id, "a" * 64)
-    assert read.find_read_status(WHO, [DRAFT.id])[DRAFT.id].is_content_unchanged(DRAFT)
-    read.record_api_download(WHO, DRAFT.id, "c" * 64)
-    fetched = read.find_read_status(WHO, [DRAFT.id])[DRAFT.id]
+def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
+    read_papers, rendered = database.read_papers, DocumentReference(SECOND_HASH, 9, "application/pdf")
+    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    read_papers.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
+    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(DRAFT)
+    read_papers.record_api_download(SIGNER, DRAFT.id, THIRD_HASH)
+    fetched = read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id]
     assert not fetched.is_content_unchanged(DRAFT)
     with pytest.raises(ReadOtherwise):
         fetched.check_same_file_as_read(replace(DRAFT, paper=rendered))

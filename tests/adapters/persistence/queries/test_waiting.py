@@ -24,15 +24,15 @@ def test_tasks_come_and_go_with_the_state(database):
     assert database.records.list_case_tasks(case.chain) == ()
 
 
-def test_who_has_waited_goes_on_waiting_since_then(database):
-    step = samples.opened_round()
-    database.cases.record_round(step)
-    after = samples.scored(step.state, "u1", "90", "k2")
-    later_on = samples.altered(after, stage_since=later(days=1))
-    database.cases.record_round(later_on)
-    scores = [task for task in database.records.list_case_tasks(step.state.chain) if task.act == "submit_self_score"]
-    assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
-    assert {task.until for task in scores} == {later(days=20)}
+def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(database):
+    opened = samples.opened_round()  # at NOW, for the units u0, u1 and u2
+    database.cases.record_round(opened)
+    # This also extends the time for scoring.
+    scored = samples.altered(samples.scored(opened.state, "u1", "90", "k2"), stage_since=later(days=1))
+    database.cases.record_round(scored)
+    tasks = [one for one in database.records.list_case_tasks(opened.state.chain) if one.act == "submit_self_score"]
+    assert [(task.scope_id, task.since) for task in tasks] == [("u0", NOW), ("u2", NOW)]
+    assert {task.until for task in tasks} == {scored.state.scores_due_at} != {opened.state.scores_due_at}
 
 
 def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_deadline(database):
@@ -51,7 +51,7 @@ def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_dea
     assert store() == ()
 
 
-def test_a_person_sees_what_waits_for_their_live_capacities(database):
+def test_a_person_sees_the_tasks_of_their_current_appointments(database):
     database.cases.record_round(samples.opened_round())
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
@@ -69,7 +69,7 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database):
     assert acts(*both, at=later(days=21)) == ["submit_self_score", "adopt_scores"]
 
 
-def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
+def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(database):
     opened = samples.opened_round()
     database.cases.record_round(opened)
     returned = []
@@ -78,14 +78,14 @@ def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
         database.cases.record_nomination(proposed)
         returned.append(samples.send_back(database, proposed.state).chain)
 
-    def near(*cases: str) -> list[str]:
+    def list_cases_with_same_acts(*cases: str) -> list[str]:
         found = database.records.list_tasks_for_same_acts(cases, officer("u1"), NOW)
         return sorted(task.subject for task in found)
 
-    assert near(returned[0]) == returned
-    assert near(opened.state.chain) == [opened.state.chain]
-    assert near(*returned, opened.state.chain) == [*returned, opened.state.chain]
-    assert near("nomination:of-nobody") == []
+    assert list_cases_with_same_acts(returned[0]) == returned
+    assert list_cases_with_same_acts(opened.state.chain) == [opened.state.chain]
+    assert list_cases_with_same_acts(*returned, opened.state.chain) == [*returned, opened.state.chain]
+    assert list_cases_with_same_acts("nomination:of-nobody") == []
 
 
 def _notice(key: str, account_id: str = "") -> Notice:
