@@ -1,5 +1,6 @@
 """Notes and keys are those of Go's ``note`` and of C2SP, whose examples stand here."""
 
+from dataclasses import replace
 from datetime import UTC, datetime
 from hashlib import sha256
 
@@ -48,11 +49,14 @@ def test_a_note_with_a_false_signature_of_a_known_key_is_refused():
 
 def test_a_witness_signs_the_time_too():
     key = SigningKey.generate_key("noivu.example.vn", WITNESS)
-    note = Note("x\n", (key.sign_note("x\n", NOW),))
-    assert (
-        Note.parse_unverified(str(note)).verify_and_get_signing_time(Verifier.parse_public_key(str(key.public_key)))
-        == NOW
-    )
+    verifier, signature = Verifier.parse_public_key(str(key.public_key)), key.sign_note("x\n", NOW)
+    assert Note.parse_unverified(str(Note("x\n", (signature,)))).verify_and_get_signing_time(verifier) == NOW
+
+    # The signature's first eight bytes are the time in seconds.
+    a_second_later = (int(NOW.timestamp()) + 1).to_bytes(8)
+    redated = replace(signature, body=a_second_later + signature.body[8:])
+    with pytest.raises(ProofFault):
+        Note("x\n", (redated,)).verify_and_get_signing_time(verifier)
 
 
 def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
@@ -73,7 +77,7 @@ def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
 
 
 @pytest.mark.parametrize("cut", range(0, len(PETER), 5))
-def test_a_key_with_anything_changed_is_none(cut):
+def test_a_truncated_or_altered_key_is_refused(cut):
     for changed in (PETER[:cut], f"{PETER[:cut]}A{PETER[cut + 1 :]}"):
         if changed != PETER:
             with pytest.raises(ProofFault):

@@ -54,33 +54,33 @@ def test_a_share_outside_nought_to_one_is_no_ratio(above, below):
         Ratio(above, below)
 
 
-def one_line(yes: int, no: int, electorate: int, rule: BallotRule) -> LineResult:
+def count_one_candidate(rule: BallotRule, *, yes: int, no: int, electorate: int) -> LineResult:
     box = ballot((candidate(),), electorate=electorate, rules={FLAG: rule})
     return tally_of(box, yes + no, [yes]).lines[0].result
 
 
 def test_an_absent_member_weighs_like_a_no_because_the_base_is_the_whole_membership():
     four_fifths = ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3))
-    assert one_line(12, 0, 15, four_fifths) is LineResult.CARRIED
-    assert one_line(11, 0, 15, four_fifths) is LineResult.BELOW_THRESHOLD
-    assert one_line(11, 4, 15, four_fifths) is LineResult.BELOW_THRESHOLD
+    assert count_one_candidate(four_fifths, yes=12, no=0, electorate=15) is LineResult.CARRIED
+    assert count_one_candidate(four_fifths, yes=11, no=0, electorate=15) is LineResult.BELOW_THRESHOLD
+    assert count_one_candidate(four_fifths, yes=11, no=4, electorate=15) is LineResult.BELOW_THRESHOLD
 
 
 def test_exactly_the_threshold_carries_and_one_less_does_not():
     nine_tenths = ballot_rule(threshold=Ratio(9, 10), quorum=Ratio(0, 1))
-    assert one_line(9, 1, 10, nine_tenths) is LineResult.CARRIED
-    assert one_line(8, 2, 10, nine_tenths) is LineResult.BELOW_THRESHOLD
+    assert count_one_candidate(nine_tenths, yes=9, no=1, electorate=10) is LineResult.CARRIED
+    assert count_one_candidate(nine_tenths, yes=8, no=2, electorate=10) is LineResult.BELOW_THRESHOLD
 
 
 def test_nobody_is_carried_without_a_single_vote():
     no_minimum = ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
-    assert one_line(0, 3, 10, no_minimum) is LineResult.BELOW_THRESHOLD
-    assert one_line(1, 2, 10, no_minimum) is LineResult.CARRIED
+    assert count_one_candidate(no_minimum, yes=0, no=3, electorate=10) is LineResult.BELOW_THRESHOLD
+    assert count_one_candidate(no_minimum, yes=1, no=2, electorate=10) is LineResult.CARRIED
 
 
 def test_a_missed_quorum_decides_nothing_however_the_papers_read():
-    assert one_line(6, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.QUORUM_MISSED
-    assert one_line(7, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.CARRIED
+    assert count_one_candidate(ballot_rule(quorum=Ratio(2, 3)), yes=6, no=0, electorate=10) is LineResult.QUORUM_MISSED
+    assert count_one_candidate(ballot_rule(quorum=Ratio(2, 3)), yes=7, no=0, electorate=10) is LineResult.CARRIED
 
 
 def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():

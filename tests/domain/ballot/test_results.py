@@ -18,19 +18,19 @@ HOLD = of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
 CLEAR = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
 
 
-def played(*requests: of_nomination.OnNomination) -> Nomination:
+def apply_in_appraisal(*requests: of_nomination.OnNomination) -> Nomination:
     case = nomination(NominationStage.IN_APPRAISAL)
     for request in requests:
         case = done(case, request).state
     return case
 
 
-def result(case: Nomination) -> tuple[str, str]:
+def outcome_and_reason(case: Nomination) -> tuple[str, str]:
     return case.outcome, case.reason
 
 
 @pytest.mark.parametrize(
-    "since",
+    "later_requests",
     [
         (of_nomination.AnswerConsultation(AGENT, "c1", True, "no opinion"),),
         (of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt"),),
@@ -39,18 +39,20 @@ def result(case: Nomination) -> tuple[str, str]:
         (HOLD, CLEAR),
     ],
 )
-def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(since):
-    assert result(played(CONSULT, RETURN, *since)) == ("returned", "a copy is missing")
+def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(later_requests):
+    assert outcome_and_reason(apply_in_appraisal(CONSULT, RETURN, *later_requests)) == ("returned", "a copy is missing")
 
 
-def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return():
-    over = record_agency_silence(played(CONSULT, RETURN), "c1", rulebook(), act(SYSTEM_ACTOR, "Công an tỉnh"))
-    assert result(over.state) == ("returned", "a copy is missing")
+def test_a_returned_dossier_keeps_its_reason_when_a_consultation_times_out():
+    timed_out = record_agency_silence(
+        apply_in_appraisal(CONSULT, RETURN), "c1", rulebook(), act(SYSTEM_ACTOR, "Công an tỉnh")
+    )
+    assert outcome_and_reason(timed_out.state) == ("returned", "a copy is missing")
 
 
 def test_an_act_without_a_result_leaves_the_last_one_with_its_reason():
-    resubmitted = played(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
-    assert result(resubmitted) == ("supplemented", "here it is")
-    passed = played(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
+    resubmitted = apply_in_appraisal(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
+    assert outcome_and_reason(resubmitted) == ("supplemented", "here it is")
+    passed = apply_in_appraisal(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
     assert passed.stage is NominationStage.AWAITING_COUNCIL
-    assert result(passed) == ("hold_cleared", "nothing found")
+    assert outcome_and_reason(passed) == ("hold_cleared", "nothing found")

@@ -39,38 +39,40 @@ from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, D, first, result
 LEADER = someone(Role.BLOC_LEADER)
 
 
-def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
+def count_second_ballot(second: SecondBallot, votes: Sequence[int]) -> Tally:
     """The whole count once the second ballot is in."""
     return ties.merge_second_ballot(second, second_count(second, "b2", votes))
 
 
-def call(tally: Tally, rule: BallotRule, before: SecondBallot | None = None, gone: Sequence[str] = ()) -> SecondBallot:
-    return ties.build_next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
+def call_second_ballot(
+    tally: Tally, rule: BallotRule, before: SecondBallot | None = None, withdrawn: Sequence[str] = ()
+) -> SecondBallot:
+    return ties.build_next_second_ballot(tally, SLATE, {MERIT: rule}, before, withdrawn)
 
 
 def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
     for tie_rule in TieRule:
         tally = first(rule_of(1, tie_rule))
         assert results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
-    assert results(first(rule_of(0)))[1] == "tie_open"
+    assert results(first(rule_of(times=0)))[1] == "tie_open"
 
 
 def test_only_those_tied_stand_and_for_the_places_left():
-    rule = replace(rule_of(2), form=PaperForm.CHOOSE, choose_at_most=2)
-    second = call(first(rule), rule)
+    rule = replace(rule_of(times=2), form=PaperForm.CHOOSE, choose_at_most=2)
+    second = call_second_ballot(first(rule), rule)
     assert [one.nomination_id for one in second.slate] == [B, C]
     (line,) = second.rules
     assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
 
 
 def test_what_the_second_ballot_says_is_put_into_the_first_count():
-    whole = again(call(first(rule_of(1)), rule_of(1)), (3, 6))
+    whole = count_second_ballot(call_second_ballot(first(rule_of(times=1)), rule_of(times=1)), (3, 6))
     assert results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
     assert [(line.yes, line.ballot_id) for line in whole.lines] == [(9, ""), (3, "b2"), (6, "b2"), (4, "")]
 
 
 def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
-    whole = again(call(first(rule_of(1)), rule_of(1)), (6, 7))
+    whole = count_second_ballot(call_second_ballot(first(rule_of(times=1)), rule_of(times=1)), (6, 7))
     assert results(whole)[1:3] == ["over_quota", "carried"]
 
 
@@ -85,48 +87,49 @@ def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
 )
 def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, left):
     rule = rule_of(times, tie_rule)
-    assert results(again(call(first(rule), rule), (6, 6)))[1:3] == [left, left]
+    assert results(count_second_ballot(call_second_ballot(first(rule), rule), (6, 6)))[1:3] == [left, left]
 
 
 def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
-    rule = rule_of(2)
-    second = call(first(rule), rule)
-    third = call(again(second, (6, 6)), rule, second)
+    rule = rule_of(times=2)
+    second = call_second_ballot(first(rule), rule)
+    third = call_second_ballot(count_second_ballot(second, (6, 6)), rule, second)
     assert (third.number, third.rules[0].rule.second_ballots) == (2, 0)
     with pytest.raises(errors.NoSecondBallot):
-        call(again(third, (6, 6)), rule, third)
+        call_second_ballot(count_second_ballot(third, (6, 6)), rule, third)
 
 
 def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
-    tied = first(rule_of(1), (9, 7, 7, 7))
-    second = call(tied, rule_of(1), gone=[C])
+    rule = rule_of(times=1)
+    tied = first(rule, votes=(9, 7, 7, 7))  # A takes one of the two places; B, C and D tie for the other
+    second = call_second_ballot(tied, rule, withdrawn=[C])
     assert [one.nomination_id for one in second.slate] == [B, D]
-    left = replace(second, slate=second.slate[1:])  # b withdraws before it is counted
-    assert results(again(left, (8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
+    only_d = replace(second, slate=second.slate[1:])  # B withdraws before the count
+    assert results(count_second_ballot(only_d, votes=(8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
 
 
 def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
     with pytest.raises(errors.NoSecondBallot):
-        call(first(rule_of(1)), rule_of(1), gone=[C])
+        call_second_ballot(first(rule_of(times=1)), rule_of(times=1), withdrawn=[C])
     with pytest.raises(errors.NoSecondBallot):
-        call(first(rule_of(1)), rule_of(1), gone=[A])
+        call_second_ballot(first(rule_of(times=1)), rule_of(times=1), withdrawn=[A])
     with pytest.raises(errors.NoSecondBallot):
-        call(first(rule_of(0)), rule_of(0))
+        call_second_ballot(first(rule_of(times=0)), rule_of(times=0))
 
 
 def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
-    rules = {FLAG: replace(rule_of(0), quota=1), MERIT: replace(rule_of(1), quota=1)}
+    rules = {FLAG: replace(rule_of(times=0), quota=1), MERIT: replace(rule_of(times=1), quota=1)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
     second = ties.build_next_second_ballot(tied, slate, rules, None)
     assert [one.nomination_id for one in second.slate] == [B, C]
-    assert results(again(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
+    assert results(count_second_ballot(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
 
 
 # --- in a bloc ---------------------------------------------------------------------------------
 
-BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
+BOOK = rulebook(award_rule(MERIT, bloc=rule_of(times=1)))
 
 
 def tied_round() -> BlocRound:
@@ -179,7 +182,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
     assert results(broken.tally)[1:3] == ["carried", "tie_lost"]
 
 
-def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
+def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
     tally = second_count(round_.second, round_.ballot_id, votes, cast)
     return year.record_ballot_tally(round_, tally, act(SYSTEM_ACTOR, "too few"))
@@ -188,17 +191,17 @@ def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
     tied = tied_round()
     for _ in range(2):
-        after = voted(hold(tied), 4, (4, 0))
+        after = record_second_count(hold(tied), 4, (4, 0))
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
         assert (after.state.stage, after.state.tally) == (RoundStage.TIED, tied_round().tally)
         assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
-        signals = dict(outcomes.list_acts_on_count(after.state, first(rule_of(1))))
+        signals = dict(outcomes.list_acts_on_count(after.state, first(rule_of(times=1))))
         assert [*signals] == [B, C]
         assert {(one.act, one.outcome, one.reason) for one in signals.values()} == {
             ("note_tie", "ballot_without_quorum", "too few")
         }
         tied = after.state
-    settled = voted(hold(tied), ELECTORATE, (3, 6)).state
+    settled = record_second_count(hold(tied), ELECTORATE, (3, 6)).state
     assert settled.stage is RoundStage.COUNTED
     assert settled.tally
     assert results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
@@ -207,18 +210,18 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
     void = year.void_undecryptable_ballot(hold(tied_round()), act(SYSTEM_ACTOR, incidents.UNCOUNTED))
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
-    (signal, _) = outcomes.list_acts_on_count(void.state, first(rule_of(1)))
+    (signal, _) = outcomes.list_acts_on_count(void.state, first(rule_of(times=1)))
     assert signal[1].outcome == "ballot_uncounted"
     before, after = hold(tied_round()).second, hold(void.state).second
     assert before
     assert after == replace(before, number=2, void_before=1)
 
 
-def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another():
+def test_a_tied_round_may_be_reported_only_after_a_void_second_ballot():
     report = ReportRound(LEADER, remark="half of the units are away")
     with pytest.raises(errors.WrongStage):
         done(tied_round(), report, BOOK)
-    void = voted(hold(tied_round()), 4, (4, 0)).state
+    void = record_second_count(hold(tied_round()), 4, (4, 0)).state
     reported = done(void, report, BOOK).state
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally

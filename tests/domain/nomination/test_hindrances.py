@@ -73,7 +73,7 @@ def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
 
 
 @pytest.mark.parametrize("stage", ["awaiting_unit_decision", "returned"])
-def test_after_a_fault_a_unit_that_has_its_case_withdraws_it(stage):
+def test_a_fault_found_while_the_case_is_with_its_unit_gives_the_unit_the_task_to_withdraw(stage):
     case = nomination(NominationStage(stage))
     held = done(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
     after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state

@@ -155,7 +155,7 @@ def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
         (NominationStage.IN_RECOVERY, Role.STANDING_OFFICER, BODY),
     ],
 )
-def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
+def test_a_nomination_that_waits_for_an_office_has_one_task_for_it(stage, role, scope):
     (task,) = list_open_tasks(replace(nomination(stage), due_at=NOW + DAY))
     assert (task.role, task.scope_id, task.until) == (role, scope, NOW + DAY)
     assert task.subject == nomination().chain
@@ -172,7 +172,7 @@ def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
         *sorted(CLOSED_STAGES),
     ],
 )
-def test_nobody_is_awaited_by_a_case_that_is_with_another_or_over(stage):
+def test_a_nomination_has_no_task_while_in_a_round_sitting_or_decision_or_once_closed(stage):
     assert list_open_tasks(nomination(stage)) == ()
 
 

@@ -172,9 +172,10 @@ def test_adoption_waits_for_every_unit_until_the_deadline():
 
 
 def test_the_audit_log_records_each_adopted_score_and_the_reason_of_a_change():
-    step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
-    assert step.entry.facts[UNIT] == "97"
-    assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
+    scores = ("95", "94", "97", "93")
+    facts = done(SCORING, of_round.AdoptScores(LEADER, finals(*scores))).entry.facts
+    assert tuple(facts[unit] for unit in UNITS) == scores
+    assert {facts[f"{unit}:reason"] for unit in UNITS} == {"as the hall agreed"}
 
 
 RANKED = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))

@@ -15,18 +15,23 @@ from tests.domain.score_tables import FULL, TABLE, completed, sheet, total_of
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
     score_table.check_score_table(TABLE, 100)
-    assert TABLE.total_maximum == 105
+    assert TABLE.total_maximum == 100 + TABLE.bonus_maximum
 
 
-def changed(place: int, **fields: object) -> ScoreTable:
+def with_criterion_changed(place: int, **fields: object) -> ScoreTable:
     criteria = list(TABLE.criteria)
     criteria[place] = replace(criteria[place], **fields)  # type: ignore[arg-type]
     return replace(TABLE, criteria=tuple(criteria))
 
 
-def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
+@pytest.mark.parametrize("kind", [CriterionKind.BONUS, CriterionKind.DEDUCTION])
+def test_bonuses_and_deductions_do_not_count_towards_the_maximum(kind):
+    extra = score_table.Criterion("X.1", "Thêm", "X", Decimal(4), kind)
+    score_table.check_score_table(replace(TABLE, criteria=(*TABLE.criteria, extra)), 100)
+
+    as_points = replace(extra, kind=CriterionKind.POINTS)
     with pytest.raises(errors.TableSumWrong) as wrong:
-        score_table.check_score_table(changed(3, kind=CriterionKind.POINTS), 100)
+        score_table.check_score_table(replace(TABLE, criteria=(*TABLE.criteria, as_points)), 100)
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
 
 
@@ -44,7 +49,7 @@ def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
     ],
 )
 def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
-    table = changed(place, **fields)
+    table = with_criterion_changed(place, **fields)
     with pytest.raises(errors.CriterionFaulty) as faulty:
         score_table.check_score_table(table, 100)
     assert faulty.value.facts["field"] == field
@@ -120,7 +125,7 @@ def test_each_change_has_its_reason_beside_its_criterion():
     assert described == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
 
-def test_a_sheet_is_named_by_everything_it_says():
+def test_the_hash_of_a_sheet_covers_all_its_content():
     one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", 1, completed())
     same = replace(one, lines=completed({"II.1": "19.50"} | FULL))
     assert one.sha256 == same.sha256
@@ -132,7 +137,7 @@ def test_a_sheet_is_named_by_everything_it_says():
         replace(one, lines=(replace(one.lines[0], evidence=()), *one.lines[1:])),
         replace(one, lines=(replace(one.lines[0], points=Decimal("59.9")), *one.lines[1:])),
     ]
-    assert len({sheet_.sha256 for sheet_ in (one, *others)}) == 7
+    assert len({sheet_.sha256 for sheet_ in (one, *others)}) == 1 + len(others)
 
 
 def tables() -> st.SearchStrategy[ScoreTable]:
