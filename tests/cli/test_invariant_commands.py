@@ -39,6 +39,7 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
 
 
 def strike_honour(awards):
+    """Strike the award from the person's record while its nomination n1 stays awarded, which violates `one_source`."""
     struck = update(FactRow).filter_by(id="h-n1").values(standing=FactStanding.STRUCK)
     awards.write(f"subject:{PERSON}", lambda session: session.execute(struck))
 
@@ -87,10 +88,14 @@ def test_nothing_is_repaired_where_the_audit_log_is_not_intact(awards, suyton):
     assert f"The audit log of subject:{PERSON} is not intact" in out
 
 
-def test_a_repair_is_not_mistaken_for_a_dry_run(awards, suyton):
+def test_repairing_data_refuses_the_dry_run_option_and_repairs_nothing(awards, suyton):
     strike_honour(awards)
-    assert suyton("repair", "--only-look", "data")[0] == 2
-    assert suyton("verify", "invariants")[0] == 1
+    status, _, err = suyton("repair", "--only-look", "data")
+    assert status == 2
+    assert "takes neither --only-look" in err
+    status, out, _ = suyton("verify", "invariants")
+    assert status == 1
+    assert "nomination:n1: one_source" in out, "the violation is still there"
 
 
 def test_the_nightly_run_keeps_violations_apart_from_broken_chains(awards):

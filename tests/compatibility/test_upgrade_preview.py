@@ -7,6 +7,7 @@ from contextlib import closing
 import pytest
 
 from suyton.__main__ import run
+from suyton.domain.nomination.procedure import CLOSED_STAGES
 from tests.compatibility.test_earlier_folder import home  # noqa: F401 (a fixture)
 from tests.compatibility.test_stored_rule_names import COMMUNE, NEW_NAME, OLD_NAME, override
 
@@ -30,6 +31,13 @@ def test_a_dry_run_lists_open_cases_and_changes_nothing(archive_name, database, 
     assert run(["migrate", "--dry-run"]) == 0
     report = capsys.readouterr().out
     assert "it will be migrated to" in report
+    # Only cases whose award's rules changed are listed by id. Those of the certificate of merit did in every archive.
+    with closing(sqlite3.connect(database)) as connection:
+        query = "SELECT id, stage FROM nominations WHERE award_id = 'provincial_certificate_of_merit'"
+        stages = dict(connection.execute(query))
+    open_ids = {case_id for case_id, stage in stages.items() if stage not in CLOSED_STAGES}
+    assert open_ids
+    assert stages.keys() & report.split() == open_ids
     assert "Old and new ones can share a sitting." in report
     assert dump(database) == before
 

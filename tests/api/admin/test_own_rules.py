@@ -74,10 +74,12 @@ async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(wit
     neighbour = await sign_in_client(without_temporal, "cb-moi-viec")
     assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
     await neighbour.do("/provinces/cao-bang/rules", QUORUM)
-    year = datetime.now(UTC).year
-    results = [
-        (await who.read("/awards", year=year))["pack_id"]
-        for who in (neighbour, await sign_in_client(without_temporal, "ban-dan-toc"))
-    ]
-    assert results[0] != results[1]
-    assert results[0].startswith(results[1])
+
+    unit_here, year = await sign_in_client(without_temporal, "ban-dan-toc"), datetime.now(UTC).year
+    assert (await unit_here.read(f"{HERE}/rules"))["edition"] == 0
+    assert (await neighbour.read("/provinces/cao-bang/rules"))["edition"] == 1
+    # A province's own rules add a suffix to the id of the pack.
+    pack_here = (await unit_here.read("/awards", year=year))["pack_id"]
+    neighbours_pack = (await neighbour.read("/awards", year=year))["pack_id"]
+    assert neighbours_pack != pack_here
+    assert neighbours_pack.startswith(pack_here)

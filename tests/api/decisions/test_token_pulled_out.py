@@ -35,7 +35,7 @@ SIGNER, SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
 
 
 @dataclass(frozen=True)
-class Counter:
+class Signing:
     """A decision before its signer, whose key and the office's seal lie on tokens."""
 
     client: httpx.AsyncClient
@@ -44,13 +44,12 @@ class Counter:
     decision_id: str
 
     @property
-    def now(self) -> Decision:
+    def decision(self) -> Decision:
         return self.database.records.get_decision(self.decision_id)
 
     @property
-    def stands(self) -> tuple[DecisionStage, str]:
-        """Its stage and number."""
-        return self.now.stage, self.now.number
+    def stage_and_number(self) -> tuple[DecisionStage, str]:
+        return self.decision.stage, self.decision.number
 
     @property
     def audit_tags(self) -> list[str]:
@@ -66,9 +65,9 @@ class Counter:
 
 
 @pytest.fixture
-async def counter(
+async def signing(
     dev_server: WorkflowEnvironment, sqlite_database: Database, tokens: SoftTokens, tmp_path: Path
-) -> AsyncIterator[Counter]:
+) -> AsyncIterator[Signing]:
     settle(sqlite_database)
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
@@ -80,7 +79,7 @@ async def counter(
             settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
         )
         async with visit(app) as client:
-            yield Counter(client, sqlite_database, tokens, decision)
+            yield Signing(client, sqlite_database, tokens, decision)
 
 
 def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) -> None:
@@ -99,45 +98,45 @@ def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) ->
         database.certificates.bind(bound, ADMINISTRATOR, f"token:{holder}", LONG_AGO)
 
 
-async def refused_twice(counter: Counter, who: ApiClient, act: str, key: str) -> None:
+async def check_refused_without_token_or_pin(signing: Signing, who: ApiClient, act: str, key: str) -> None:
     """Try without the token, then with a wrong PIN; decision and audit log must not change."""
-    before = counter.now, counter.audit_tags
-    counter.tokens.pull_out()
+    before = signing.decision, signing.audit_tags
+    signing.tokens.pull_out()
     try:
-        absent = await counter.act(who, act, PIN, key)
+        absent = await signing.act(who, act, PIN, key)
     finally:
-        counter.tokens.put_back()
+        signing.tokens.put_back()
     assert code(absent) == (409, "token_absent")
-    wrong = await counter.act(who, act, "000000", key)
+    wrong = await signing.act(who, act, "000000", key)
     assert code(wrong) == (422, "wrong_secret")
     assert PIN not in absent.text + wrong.text
-    assert (counter.now, counter.audit_tags) == before
+    assert (signing.decision, signing.audit_tags) == before
 
 
-def _no_room(*_: object) -> DocumentReference:
+def raise_store_full(*_: object) -> DocumentReference:
     raise StoreFull()
 
 
-async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, monkeypatch):
-    signer, clerk = [await sign_in_client(counter.client, login) for login in (SIGNER, "van-thu")]
-    # The paper is drawn once, so that what is compared is signing alone.
-    await signer.do(f"/decisions/{counter.decision_id}/preparation", {})
+async def test_an_absent_token_or_a_wrong_pin_signs_nothing_and_uses_up_no_number(signing, monkeypatch):
+    signer, clerk = [await sign_in_client(signing.client, login) for login in (SIGNER, "van-thu")]
+    # Render the PDF first, so that only signing could change the decision afterwards.
+    await signer.do(f"/decisions/{signing.decision_id}/preparation", {})
 
     key = fresh_key()
-    await refused_twice(counter, signer, "signature", key)
-    assert counter.stands == (DecisionStage.IN_SIGNING, "")
-    receipt = await counter.do(signer, "signature", key)
-    assert counter.stands == (DecisionStage.SIGNED, "")
-    assert await counter.do(signer, "signature", key) == receipt
+    await check_refused_without_token_or_pin(signing, signer, "signature", key)
+    assert signing.stage_and_number == (DecisionStage.IN_SIGNING, "")
+    receipt = await signing.do(signer, "signature", key)
+    assert signing.stage_and_number == (DecisionStage.SIGNED, "")
+    assert await signing.do(signer, "signature", key) == receipt
 
     key = fresh_key()
-    await refused_twice(counter, clerk, "issue", key)
-    assert counter.stands == (DecisionStage.SIGNED, "")
-    with monkeypatch.context() as there:
-        there.setattr(FolderStore, "put", _no_room)
-        full = await counter.act(clerk, "issue", PIN, key)
-    # Numbered in the book, and not on its paper: the same form makes that good.
+    await check_refused_without_token_or_pin(signing, clerk, "issue", key)
+    assert signing.stage_and_number == (DecisionStage.SIGNED, "")
+    with monkeypatch.context() as patch:
+        patch.setattr(FolderStore, "put", raise_store_full)
+        full = await signing.act(clerk, "issue", PIN, key)
+    # The number is recorded, but the numbered PDF could not be stored. A retry stores it under the same number.
     assert code(full) == (503, "unsettled")
-    assert counter.stands == (DecisionStage.NUMBERED, "01/QĐ-UBND")
-    await counter.do(clerk, "issue", key)
-    assert counter.stands == (DecisionStage.ISSUED, "01/QĐ-UBND")
+    assert signing.stage_and_number == (DecisionStage.NUMBERED, "01/QĐ-UBND")
+    await signing.do(clerk, "issue", key)
+    assert signing.stage_and_number == (DecisionStage.ISSUED, "01/QĐ-UBND")

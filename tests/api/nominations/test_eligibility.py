@@ -104,3 +104,4 @@ def test_a_word_inside_an_id_is_not_translated():
 def test_a_suggestion_calls_a_missing_award_absent_and_asks_for_no_document():
     said = format_lacking_fact(Wording.load(), "en", "attestation:holds_provincial_certificate:2026")
     assert said.startswith("not on record: holds a provincial certificate")
+    assert "document" not in said

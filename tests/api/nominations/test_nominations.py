@@ -86,7 +86,7 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     assert (await unit.read(where))["stage"] == "in_bloc"
 
 
-async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(client):
+async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receipt_with_the_same(client):
     unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), fresh_key(), fresh_key()
     body = await proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)
@@ -94,7 +94,7 @@ async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dro
     assert code(other) == (409, "idempotency_key_reused")
     where = f"/nominations/{ROUND}.so-thong-tin.{MERIT}/withdrawal"
     gone = await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)
-    # The case has ended; the book still knows what was asked.
+    # The case has ended, but the audit log still has the hash of the request.
     late = await unit.act(where, {"reason": "Lý do khác"}, key=withdrawing)
     assert code(late) == (409, "idempotency_key_reused")
     assert (await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)).json() == gone.json()
@@ -136,16 +136,16 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
 @pytest.mark.parametrize(
     ("login", "changed", "expected"),
     [
-        ("so-van-hoa", {"unit_id": "so-giao-duc"}, (403, "not_authorised")),
-        ("so-van-hoa", {"round_id": "1999.vhxh"}, (409, "step_missing")),
-        ("so-van-hoa", {"round_id": "2024.none"}, (404, "unknown")),
-        ("so-van-hoa", {"award_id": "nobel"}, (422, "award_unknown")),
-        ("so-van-hoa", {"dossier": []}, (422, "dossier_incomplete")),
-        ("so-tai-chinh", {"unit_id": "so-tai-chinh"}, (404, "unknown")),
-        ("kiem-toan", {}, (403, "not_authorised")),
+        pytest.param("so-van-hoa", {"unit_id": "so-giao-duc"}, (403, "not_authorised"), id="for another unit"),
+        pytest.param("so-van-hoa", {"round_id": "1999.vhxh"}, (409, "step_missing"), id="round not opened"),
+        pytest.param("so-van-hoa", {"round_id": "2024.none"}, (404, "unknown"), id="unknown bloc"),
+        pytest.param("so-van-hoa", {"award_id": "nobel"}, (422, "award_unknown"), id="unknown award"),
+        pytest.param("so-van-hoa", {"dossier": []}, (422, "dossier_incomplete"), id="no papers"),
+        pytest.param("so-tai-chinh", {"unit_id": "so-tai-chinh"}, (404, "unknown"), id="unit of another bloc"),
+        pytest.param("kiem-toan", {}, (403, "not_authorised"), id="by the auditor"),
     ],
 )
-async def test_a_proposal_that_may_not_be_made_is_refused_by_name(client, login, changed, expected):
+async def test_an_invalid_proposal_is_refused_with_its_own_error_code(client, login, changed, expected):
     unit = await sign_in_client(client, login)
     body = await proposal(unit, "so-van-hoa") | changed
     assert code(await unit.act("/nominations", body)) == expected

@@ -4,6 +4,7 @@ import docx
 import pytest
 from openpyxl.styles import Font
 
+from api.features.list_import.preview_building import ROWS_PER_PAGE
 from suyton.adapters.spreadsheets.mapping import TableMapping
 from tests.adapters.spreadsheets.test_formats import save_document
 from tests.api.features.history_import.history_lists import (
@@ -345,9 +346,15 @@ def test_a_row_whose_award_is_left_out_counts_as_skipped(sqlite_database):
     assert (preview.recipients, preview.row_counts["skipped"]) == ({"people": 1}, 1)
 
 
-def test_the_first_page_has_every_open_question(sqlite_database):
-    text = "\n".join(("Họ tên|Năm|Danh hiệu", *["Lê Văn An|2021|Loại A"] * 120, "Lê Văn Ba|2021|Loại B"))
-    assert check_list(sqlite_database, text).preview.tables[0].rows[-1].number == 122
+def test_the_first_page_has_a_row_for_every_open_question(sqlite_database):
+    more_than_a_page = ["Lê Văn An|2021|Loại A"] * (ROWS_PER_PAGE + 20)
+    lines = ["Họ tên|Năm|Danh hiệu", *more_than_a_page, "Lê Văn Ba|2021|Loại B"]
+    checked = check_list(sqlite_database, "\n".join(lines))
+    assert list_open_questions(checked) == [("award", "Loại A"), ("award", "Loại B")]
+    shown = [row.number for row in checked.preview.tables[0].rows]
+    assert len(shown) < len(lines)
+    assert 2 in shown, "the first row with Loại A"
+    assert shown[-1] == len(lines), "the only row with Loại B"
 
 
 @pytest.mark.parametrize(

@@ -157,13 +157,16 @@ def test_a_second_person_in_a_cell_is_no_post(sqlite_database, cell):
     assert len(list_records(check_list(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
 
 
-def test_the_head_of_an_office_stays_in_the_lists_unit(sqlite_database):
-    rows = (
-        f"1|Lê Văn An|{post}|{year}|LĐTT"
-        for year, post in enumerate(("Chuyên viên", "Chánh Văn phòng", "Chánh Thanh tra"), 2021)
+def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_database):
+    lines = (
+        "Đơn vị: Sở Y tế",
+        "STT|Họ tên|Chức vụ|Năm|Danh hiệu",
+        "1|Lê Văn An|Chuyên viên|2021|LĐTT",
+        "1|Lê Văn An|Chánh Văn phòng|2022|LĐTT",
+        "1|Lê Văn An|Chánh Thanh tra|2023|LĐTT",
     )
-    checked = check_list(sqlite_database, "\n".join(("Đơn vị: Sở Y tế", "STT|Họ tên|Chức vụ|Năm|Danh hiệu", *rows)))
-    assert list_records(checked) == ["Lê Văn An|||y-te"]
+    [person] = [change.subject for change in list_changes(check_list(sqlite_database, "\n".join(lines)))]
+    assert (person.name, person.birth, person.workplace, person.unit_id) == ("Lê Văn An", "", "", "y-te")
 
 
 def test_male_beside_female_is_no_year_even_without_a_heading_above_them(sqlite_database):
