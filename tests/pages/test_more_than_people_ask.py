@@ -30,7 +30,7 @@ async def test_extreme_urls_are_handled(visitor, address):
     assert (await visitor.get(address)).status_code in {200, 404}
 
 
-async def test_a_draft_is_no_store_for_anything(visitor):
+async def test_an_oversized_draft_is_refused(visitor):
     await sign_in(visitor, "so-xay-dung")
     here = f"/nominations/{OWN}"
     typed = {**(await open_page(visitor, here)).form("withdraw").fields, "review": "keep"}
@@ -41,7 +41,7 @@ async def test_a_draft_is_no_store_for_anything(visitor):
         assert refused.status_code == 422
 
 
-async def test_as_many_pages_are_bookmarked_as_are_shown(visitor):
+async def test_bookmarks_are_limited_in_length_and_number_and_all_saved_ones_are_shown(visitor):
     await sign_in(visitor, "so-tai-chinh")
     typed = {"csrf": await csrf_of(visitor), "name": "x"}
     assert (await visitor.post("/links", data={**typed, "address": f"/{LONG}"})).status_code == 422
@@ -50,10 +50,12 @@ async def test_as_many_pages_are_bookmarked_as_are_shown(visitor):
         assert saved.status_code == 303
     assert (await visitor.post("/links", data={**typed, "address": "/units"})).status_code == 422
     again = await visitor.post("/links", data={**typed, "address": "/search?q=1", "name": "y"})
-    assert again.status_code == 303
+    assert again.status_code == 303, "renaming a bookmark needs no room"
+    shown = {link for link in (await open_page(visitor, "/links")).links if link.startswith("/search?q=")}
+    assert shown == {f"/search?q={number}" for number in range(MAX_BOOKMARKS)}
 
 
-async def test_only_what_lies_on_the_signing_desk_is_left_there(visitor):
+async def test_only_a_paper_that_awaits_the_users_signature_can_be_marked_for_later(visitor):
     for login, decision_id, status in (
         ("so-xay-dung", "d-1", 404),
         ("pho-chu-tich", "d-0", 404),

@@ -8,10 +8,10 @@ from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check_page_is_whole
 
 EDITIONS = rule_packs().list_editions()
-URLS = [
-    "/rules",
-    "/rules/diff",
-    "/rules/2024-01/awards/provincial_emulation_flag",  # as cases of its first version name it
+OVERVIEW_URLS = ["/rules", "/rules/diff"]
+UNVERSIONED_URL = "/rules/2024-01/awards/provincial_emulation_flag"  # as cases of the pack's first version name it
+PACK_AND_AWARD_URLS = [
+    UNVERSIONED_URL,
     *(f"/rules/{one.id}" for one in EDITIONS),
     *(f"/rules/{one.id}/awards/{award_id}" for one in EDITIONS for award_id in one.award_ids),
 ]
@@ -21,7 +21,7 @@ URLS = [
 async def test_every_award_of_every_pack_has_a_whole_page(visitor, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
-    for url in URLS:
+    for url in (*OVERVIEW_URLS, *PACK_AND_AWARD_URLS):
         check_page_is_whole((await open_page(visitor, url)), url)
 
 
@@ -29,7 +29,7 @@ async def test_every_award_of_every_pack_answers_as_json(visitor):
     await sign_in(visitor, "ban-dan-toc")
     listed = (await visitor.get("/api/v1/rules")).json()["items"]
     assert [one["id"] for one in listed] == [one.id for one in EDITIONS]
-    for url in URLS[2:]:
+    for url in PACK_AND_AWARD_URLS:
         answer = await visitor.get(f"/api/v1{url}")
         assert answer.status_code == 200, url
         assert all(one["source"] for one in answer.json()["provisions"]), url
@@ -48,7 +48,7 @@ async def test_a_provision_shows_its_source_and_that_nobody_checked_it(visitor):
 
 
 async def test_the_rules_are_for_those_who_are_signed_in(visitor):
-    for url in URLS[:3]:
+    for url in (*OVERVIEW_URLS, UNVERSIONED_URL):
         assert (await visitor.get(url)).status_code == 303, url
     assert (await visitor.get("/api/v1/rules")).status_code == 401
 
@@ -67,7 +67,7 @@ async def test_two_packs_are_compared_provision_by_provision(visitor):
     assert (await visitor.get("/api/v1/rules/diff", params=same)).json()["items"] == []
     other = {"a": EDITIONS[0].id, "b": EDITIONS[1].id}
     found = (await visitor.get("/api/v1/rules/diff", params=other)).json()["items"]
-    assert any(one["before"] is None for one in found)
+    assert any(one["before"] is None for one in found), "a provision that only the later pack has"
     assert all(one["before"] != one["after"] for one in found)
 
 

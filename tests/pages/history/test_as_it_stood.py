@@ -1,5 +1,6 @@
 """Lists, statistics and cases as of a day that is past: the same pages, with nothing to do on them."""
 
+import re
 from copy import copy
 from datetime import timedelta
 from decimal import Decimal
@@ -18,30 +19,33 @@ from tests.pages.signing_in import open_as, sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 OTHERS = f"2023.vhxh.so-y-te.{MERIT}"
+PAST_DAY_BANNER = "24:00"
+"""Only a page of a past day says that it shows the state at this hour."""
 
 
 @pytest.fixture
 def then(populated: Registrar) -> str:
-    """The day on which all of it was done."""
+    """The day by whose end all acts are done: the registrar dates them five days back, a minute apart."""
     return f"{(populated.now - timedelta(days=5)).astimezone(HANOI) + timedelta(hours=3):%Y-%m-%d}"
 
 
 @pytest.fixture
 def before(populated: Registrar) -> str:
+    """A day on which no case existed yet."""
     return f"{(populated.now - timedelta(days=7)).astimezone(HANOI):%Y-%m-%d}"
 
 
 async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, before):
     now = await open_as(visitor, "so-noi-vu", "/nominations?stage=honoured")
     past = await open_page(visitor, f"/nominations?stage=honoured&on={then}")
-    assert "24:00" in past.text
-    assert "24:00" not in now.text
+    assert PAST_DAY_BANNER in past.text
+    assert PAST_DAY_BANNER not in now.text
     assert f"/nominations/{AWARDED}?on={then}" in past.links
     assert "/nominations?stage=honoured" in past.links
     assert "nomination_id" not in past.text
     assert AWARDED not in (await visitor.get(f"/nominations?on={before}")).text
     for no_day in ("2999-01-01", "hôm qua"):
-        assert "24:00" not in (await visitor.get(f"/nominations?on={no_day}")).text
+        assert PAST_DAY_BANNER not in (await visitor.get(f"/nominations?on={no_day}")).text
 
 
 async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
@@ -51,12 +55,14 @@ async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
     assert [one for one in behind if f"on={then}" not in one] == []
 
 
-async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(visitor, then, before):
-    await sign_in(visitor, "so-noi-vu")
-    page = await visitor.get(f"/nominations/{AWARDED}?on={then}")
-    assert page.status_code == 200
-    assert "/acts/" not in page.text
-    assert "24:00" in page.text
+async def test_a_case_on_a_past_day_shows_its_stages_and_history_and_offers_no_act(visitor, then, before):
+    page = await open_as(visitor, "so-noi-vu", f"/nominations/{AWARDED}?on={then}")
+    assert PAST_DAY_BANNER in page.text
+    for stage in ("Đề nghị", "Khối suy tôn", "Thẩm định", "Hội đồng", "Trình ký", "Khen thưởng"):
+        assert re.search(rf"{stage} ?\d\d/\d\d ", page.words), f"{stage} with its day"
+    for entry in ("Đơn vị đề nghị khen thưởng", "Thẩm định đạt", "Được khen thưởng"):
+        assert entry in page.words
+    assert "/acts/" not in (await visitor.get(f"/nominations/{AWARDED}?on={then}")).text
     assert (await visitor.get(f"/nominations/{AWARDED}?on={before}")).status_code == 404
 
 
@@ -90,7 +96,7 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
     for url, since in changed.items():
         assert since in (await visitor.get(url)).text
         page = (await visitor.get(url, params={"on": then})).text
-        assert "24:00" in page
+        assert PAST_DAY_BANNER in page
         assert since not in page
         assert "/acts/" not in page
         assert (await visitor.get(url, params={"on": before})).status_code == 404
@@ -101,7 +107,7 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
     assert answer.json()["stage"] == "in_signing"
 
 
-async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(visitor, populated, then):
+async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visitor, populated, then):
     await sign_in(visitor, "so-tai-chinh")
     every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
     assert {one["stage"] for one in every} == {"issued"}

@@ -1,11 +1,13 @@
 """The history answers in words, in two clicks: the box, and the button."""
 
 import re
+from io import BytesIO
 from unittest.mock import AsyncMock
 from urllib.parse import parse_qs, urlsplit
 
 import httpx
 import pytest
+from openpyxl import load_workbook
 
 from api.pages.history.questions import TAGS_BY_ACTION
 from suyton.domain.calendar import HANOI
@@ -75,15 +77,23 @@ async def test_the_same_rows_are_read_from_either_end(visitor):
     assert await first("") != await first("oldest")
 
 
-async def test_the_same_entries_are_exported_as_a_file(visitor):
+async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     await sign_in(visitor, "kiem-toan")
     params = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
+    who, act, case = "Vi Thị Hoài An", "Ký văn bản", "Quyết định 01/QĐ-UBND"
+    page = await open_page(visitor, "/history", params)
+    assert f"{who} {act}: {case}" in page.words
+    assert " 1 việc, " in page.words
+
     text = (await visitor.get("/history.csv", params=params)).content.decode("utf-8-sig")
     heading, line = text.splitlines()
     assert heading.startswith("Lúc,Người thực hiện,Việc,Hồ sơ,Thay mặt")
-    assert "Vi Thị Hoài An,Ký văn bản,Quyết định 01/QĐ-UBND" in line
-    workbook = await visitor.get("/history.xlsx", params=params)
-    assert workbook.content.startswith(b"PK")
+    assert f"{who},{act},{case}" in line
+
+    workbook = load_workbook(BytesIO((await visitor.get("/history.xlsx", params=params)).content))
+    heading_cells, cells = workbook.active.values
+    assert ",".join(heading_cells) == heading
+    assert cells[1:4] == (who, act, case)
 
 
 def test_every_deed_is_made_of_tags_that_the_audit_log_knows():

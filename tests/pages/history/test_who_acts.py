@@ -57,7 +57,7 @@ def list_actor_violations(there):
     return [(one.invariant, one.subject) for one in found if one.invariant in {"two_accounts", "visibility"}]
 
 
-def test_a_unit_is_told_of_its_parent_and_of_what_that_does_for_it(province):
+def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(province):
     round_ = province.round("vhxh", 2023, "truong-khoi")
     set_parent(province, OUTSIDER)
     province.done(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))

@@ -33,6 +33,8 @@ TO_SIGN = f"2023.vhxh.so-giao-duc.{MERIT}"
 ON_BALLOT = f"2023.vhxh.ban-dan-toc.{MERIT}"
 ANSWER = "/history?unit_id={}&year=2023&about=voted"
 PRIZE = 7_590_000
+"""What the decision d-0 grants to AWARDED, in đồng."""
+PRINTED_PRIZE = f"{PRIZE:,} đồng".replace(",", ".")
 UNCLEAR = "kết quả xếp loại năm 2022"
 
 
@@ -70,7 +72,7 @@ async def test_an_award_is_the_same_on_its_page_in_the_answer_and_in_the_case_fi
         "13/15 đồng ý, 2 không bỏ phiếu",
         f"01/QĐ-UBND ngày {decision.dated_on:%d/%m/%Y}",
         "Vi Thị Hoài An, ký thay Chủ tịch",
-        "7.590.000 đồng",
+        PRINTED_PRIZE,
         decision.recipients[0].merit,
     )
     urls = f"/nominations/{AWARDED}", ANSWER.format("ban-dan-toc")
@@ -149,7 +151,7 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
 async def test_a_decisions_cover_page_sums_it_up(app, populated):
     cover = read_cover_page(app, populated.database.records.get_decision("d-0"))
     assert [
-        one for one in ("01/QĐ-UBND ngày", "Ban Dân tộc", "Vi Thị Hoài An", "7.590.000 đồng") if one not in cover
+        one for one in ("01/QĐ-UBND ngày", "Ban Dân tộc", "Vi Thị Hoài An", PRINTED_PRIZE) if one not in cover
     ] == []
 
 
@@ -178,18 +180,15 @@ async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app,
         cancellation.number,
         "Đã sửa đổi bằng",
         "Đã hủy bỏ bằng",
-        "phải thu hồi 7.590.000 đồng",
+        f"phải thu hồi {PRINTED_PRIZE}",
     )
     asked = await open_as(visitor, "kiem-toan", "/history?chain=decision:d-0&about=cancelled")
     for text in (asked.words, read_cover_page(app, replace(case, stage=NominationStage.IN_RECOVERY))):
         assert [one for one in facts if one not in text] == []
     header, *rows = csv.reader(StringIO((await visitor.get("/decisions.csv")).content.decode("utf-8-sig")))
     cancelled = dict(zip(header, next(one for one in rows if cancellation.number in one), strict=True))
-    assert [cancelled[one] for one in ("Tiền thưởng", "Loại quyết định", "Tiền phải thu hồi")] == [
-        "",
-        "Hủy bỏ",
-        str(PRIZE),
-    ]
+    assert cancelled["Loại quyết định"] == "Hủy bỏ"
+    assert (cancelled["Tiền thưởng"], cancelled["Tiền phải thu hồi"]) == ("", str(PRIZE))
 
 
 async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):

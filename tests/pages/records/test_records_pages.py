@@ -9,8 +9,7 @@ from tests.pages.signing_in import open_as, sign_in
 RECORD = "/subjects/ban-dan-toc"
 
 
-def judging(page: PageRead) -> list[FormRead]:
-    """Forms by which a fact is confirmed or struck."""
+def list_confirm_and_strike_forms(page: PageRead) -> list[FormRead]:
     return [form for form in page.forms if form.action.endswith(("/confirm", "/strike"))]
 
 
@@ -18,15 +17,16 @@ async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(visitor):
     page = await open_as(visitor, "ban-dan-toc", RECORD)
     for expected in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
         assert expected in page.text
-    assert judging(page) == []
+    assert list_confirm_and_strike_forms(page) == []
     assert {form.action for form in page.forms if form.method == "post"} >= {f"{RECORD}/facts"}
     assert f"{RECORD}/closed-years" not in {form.action for form in page.forms}
 
 
-async def test_the_standing_body_may_confirm_strike_and_close(visitor):
+async def test_the_standing_body_is_offered_forms_to_confirm_and_strike_facts_and_close_a_year(visitor):
     page = await open_as(visitor, "so-noi-vu", RECORD)
-    acts = {form.action.removeprefix(RECORD) for form in judging(page)}
-    assert acts == {"/facts/f-2/confirm", "/facts/f-2/strike", "/facts/f-0/strike"}
+    acts = {form.action.removeprefix(RECORD) for form in list_confirm_and_strike_forms(page)}
+    confirmed, declared = "/facts/f-0", "/facts/f-2"  # f-1 is struck, so it has no form
+    assert acts == {f"{declared}/confirm", f"{declared}/strike", f"{confirmed}/strike"}
     assert f"{RECORD}/closed-years" in {form.action for form in page.forms}
 
 

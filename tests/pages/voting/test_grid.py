@@ -27,16 +27,17 @@ async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
         yield opened
 
 
-async def test_a_column_is_pasted_summed_and_judged_while_one_types(page):
+async def test_a_pasted_column_is_summed_and_validated_while_one_types(page):
     await page.goto(f"/rounds/{BY_TABLE}/sheets/{AWAITED}")
     first = page.locator('[name="points:I.1"]')
+    # Into I.1, I.2 and II.1. The last allows at most 20 points.
     await first.evaluate(PASTE, "50\n19,5\n21\n")
-    await expect(page.locator("output")).to_have_text("90,5")
+    await expect(page.locator("output")).to_have_text("90,5")  # 50 + 19.5 + 21
     wrong = page.locator('[name="points:II.1"]')
     await expect(wrong).to_have_attribute("aria-invalid", "true")
     await wrong.fill("20")
     await expect(wrong).not_to_have_attribute("aria-invalid", "true")
-    await expect(page.locator("output")).to_have_text("89,5")
+    await expect(page.locator("output")).to_have_text("89,5")  # 50 + 19.5 + 20
 
 
 async def test_keys_move_between_the_cells(page):

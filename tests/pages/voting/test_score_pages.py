@@ -112,7 +112,7 @@ def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
     return [by_code[one.code] for one in TABLE.criteria]
 
 
-async def test_an_invalid_file_is_answered_with_every_error_and_fills_nothing(clerk):
+async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothing(clerk):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
@@ -120,7 +120,7 @@ async def test_an_invalid_file_is_answered_with_every_error_and_fills_nothing(cl
     answer = await clerk.post(form.action, data=data, files=files)
     assert answer.status_code == 422
     assert "Tệp không phải bảng tính đọc được" in answer.text
-    assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == "58"
+    assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == own(0)["I.1"], "as saved before"
     none = await clerk.post(form.action, data=data)
     assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
     forged = await clerk.post(form.action, data=data | {"csrf": "x"}, files=files)

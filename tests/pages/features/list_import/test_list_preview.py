@@ -17,15 +17,15 @@ UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\
 
 
 @pytest.fixture
-def told(app):
+def recorded(app):
     return Proposed(app)
 
 
 @pytest.fixture
-async def clerk(app, told):
+async def clerk(app, recorded):
     """A client of the whole application, whose proposals are noted instead of being sent."""
     container = app.state.container  # monkeypatch would delete it afterwards, not restore it
-    app.state.container = with_recorded_acts(app, told).state.container
+    app.state.container = with_recorded_acts(app, recorded).state.container
     async with visit(app) as client:
         yield client
     app.state.container = container
@@ -91,7 +91,7 @@ async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_tem
     assert preview["is_ready"]
 
 
-async def test_answers_given_once_complete_all_proposals(clerk, told):
+async def test_answers_given_once_complete_all_proposals(clerk, recorded):
     officer = await sign_in_client(clerk, UNIT)
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
     rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
@@ -107,9 +107,9 @@ async def test_answers_given_once_complete_all_proposals(clerk, told):
     preview = (await officer.act("/lists/proposals/preview", body)).json()
     body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
     first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
-    assert (len(first["done"]), first, len(told.keys)) == (4, second, 4)
+    assert (len(first["done"]), first, len(recorded.keys)) == (4, second, 4)
     assert await officer.read(f"/list-imports/{first['id']}") == first
-    assert sorted(told.sent) == ["Hà Văn Ba", "Tổ bếp"]
+    assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]
 
 
 async def test_a_file_that_was_read_without_its_formatting_says_so(without_temporal):
@@ -143,13 +143,19 @@ async def test_names_are_corrected_on_the_page(without_temporal):
     for cell, text in zip(document.add_table(2, 1).columns[0].cells, ["Họ tên", "Lê An và Lê Ba"], strict=True):
         cell.text = text
     form = await update({}, **{"paper:people_list": ("bang.docx", save_document(document))})
-    assert ("Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text, "#1" in form.text) == (True, False)
+    assert "Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text
+    assert "#1" not in form.text, "the table's internal name"
 
     form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
-    assert ("kept" in form.untouched, "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
+    assert "kept" not in form.untouched, "the pasted cells replace the uploaded file"
+    assert "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text
+
+    # Split the cell with two names, and leave the other questions unanswered.
     form = await update({"answer": ["Lê An; Lê Ba" if "Lê Ba" in one else "" for one in form.untouched["question"]]})
-    assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
-    form = await update({"fix_capitals": []})
+    for name_and_login in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"):
+        assert name_and_login in form.text
+
+    form = await update({"fix_capitals": []})  # untick the box
     assert "A3: Tên đang viết hoa toàn bộ" in form.text
 
 

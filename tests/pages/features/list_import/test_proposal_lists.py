@@ -51,15 +51,15 @@ def recorded(app: FastAPI) -> Proposed:
     return Proposed(app)
 
 
-async def filled(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
-    """The unit's own list with something written into it."""
+async def fill_template(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
+    """Download the unit's template, let ``fill`` write into it, and return the file."""
     answer = await clerk.get(LIST.replace("list?", "list.xlsx?"))
     workbook = load_workbook(BytesIO(answer.content))
     fill(workbook.worksheets[0])
     return saved(workbook)
 
 
-def forty(page: Worksheet) -> None:
+def write_forty_people(page: Worksheet) -> None:
     columns = {cell.value: cell.column for cell in page[2]}
     page.cell(4, columns["honorific"]).value = "Bà"
     page.cell(4, columns["post"]).value = "Trưởng phòng"
@@ -70,8 +70,8 @@ def forty(page: Worksheet) -> None:
         page.cell(row, 5).value = "Sáng kiến số hóa hồ sơ đất đai, giảm 40% thời gian"
 
 
-async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str, address: str = LIST) -> PageRead:
-    """What the page says of a list that was sent with these papers."""
+async def preview_list(clerk: httpx.AsyncClient, content: bytes, *papers: str, address: str = LIST) -> PageRead:
+    """Upload a list with papers of these kinds, and return the preview page."""
     form = (await open_page(clerk, address)).form("propose")
     files = {f"paper:{one}": (f"{one}.pdf", pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
@@ -82,7 +82,7 @@ async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str, addr
 async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, recorded):
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result", "initiative_recognition")
-    preview = await looked_at(clerk, await filled(clerk, forty), *papers)
+    preview = await preview_list(clerk, await fill_template(clerk, write_forty_people), *papers)
     assert "Gửi 40 đề nghị" in preview.text
     assert not recorded.sent
 
@@ -98,8 +98,8 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
 
 
 async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, recorded):
-    def wrong(page: Worksheet) -> None:
-        forty(page)
+    def write_six_errors(page: Worksheet) -> None:
+        write_forty_people(page)
         page["D5"] = "Huân chương tự đặt"
         page["E6"] = None
         page["C11"] = None
@@ -108,7 +108,7 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, re
         page["A10"] = "a" * 2_000
 
     await sign_in(clerk, UNIT)
-    preview = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
+    preview = await preview_list(clerk, await fill_template(clerk, write_six_errors), "submission_letter")
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", preview.text), cell
     again = await clerk.post("/proposals/list", data=preview.form("propose").untouched)
@@ -116,22 +116,24 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, re
     assert not recorded.sent
 
 
-async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, recorded):
-    def another(page: Worksheet) -> None:
-        forty(page)
+async def test_a_file_replaced_after_its_preview_is_previewed_again_and_not_proposed(clerk, recorded):
+    def change_first_name(page: Worksheet) -> None:
+        write_forty_people(page)
         page["A4"] = "Lý Thị Khác"
 
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
-    preview = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
-    files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
+    preview = await preview_list(
+        clerk, await fill_template(clerk, write_forty_people), *papers, "initiative_recognition"
+    )
+    files = {"paper:proposal_list": ("danh-sach.xlsx", await fill_template(clerk, change_first_name), XLSX)}
     data = without_papers(preview.form("propose").untouched)
     answer = await clerk.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
     assert not recorded.sent
 
 
-async def test_each_row_takes_its_own_route_while_the_bloc_has_its_round(clerk, recorded):
+async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_not(clerk, recorded):
     await sign_in(clerk, "so-y-te")
     award = "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh"
     content = build_xlsx(
@@ -140,14 +142,15 @@ async def test_each_row_takes_its_own_route_while_the_bloc_has_its_round(clerk, 
         ["Sở Y tế", "Tập thể", None, award, "Dẫn đầu khối"],
     )
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
-    shown = await looked_at(clerk, content, *papers, address=f"{LIST}&year=2024")
+    shown = await preview_list(clerk, content, *papers, address=f"{LIST}&year=2024")
     await clerk.post("/proposals/list", data=without_papers(shown.form("propose").untouched))
-    rounds = {name: sent[2].round_id for name, sent in recorded.sent.items()}
-    assert rounds == {"Nông Thị Huệ": "", "": "2024.vhxh"}
+    candidatures = [arguments[2] for arguments in recorded.sent.values()]
+    round_ids = {one.subject_name or one.unit_id: one.round_id for one in candidatures}
+    assert round_ids == {"Nông Thị Huệ": "", "so-y-te": "2024.vhxh"}
 
 
 async def test_the_preview_names_the_missing_papers(clerk):
     await sign_in(clerk, UNIT)
     content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức", "Thành tích"], ["La Văn An", "Lái xe", FIGHTER, "Tốt"])
-    preview = await looked_at(clerk, content, "submission_letter")
+    preview = await preview_list(clerk, content, "submission_letter")
     assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.text)

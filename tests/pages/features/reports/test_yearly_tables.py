@@ -29,18 +29,25 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor):
         assert f"{count} đề nghị" in listed, url
 
 
-async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor):
+@pytest.mark.parametrize(
+    ("year", "row", "name"),
+    [
+        pytest.param(2026, "09", "Chuyển đổi số 2026-2030", id="a movement, in the row for 3 to 5 years"),
+        pytest.param(2025, "04", "kinh-te", id="a bloc's year, in the row for blocs"),
+    ],
+)
+async def test_the_table_of_movements_counts_a_movement_and_a_blocs_year(visitor, year, row, name):
+    table, launched_by_province = "0601", 3  # the ministry's code of the table, and its column
     await sign_in(visitor, "so-noi-vu")
-    for year, row, name in ((2026, "09", "Chuyển đổi số 2026-2030"), (2025, "04", "kinh-te")):
-        page = (await visitor.get(f"/statistics/tables/0601?year={year}")).text
-        figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
-        assert f"/movements?counted={year}.0601.{row}.3" in dict(figures)
-        for url, count in figures:
-            rows = (await visitor.get(url)).text.partition("<tbody>")[2].partition("</tbody>")[0]
-            assert rows.count("<tr>") == int(count), url
-            assert name in rows
-        paper = await visitor.get(f"/statistics/tables/0601.pdf?year={year}")
-        assert paper.content.startswith(b"%PDF")
+    page = (await visitor.get(f"/statistics/tables/{table}?year={year}")).text
+    figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
+    assert f"/movements?counted={year}.{table}.{row}.{launched_by_province}" in dict(figures)
+    for url, count in figures:
+        rows = (await visitor.get(url)).text.partition("<tbody>")[2].partition("</tbody>")[0]
+        assert rows.count("<tr>") == int(count), url
+        assert name in rows
+    paper = await visitor.get(f"/statistics/tables/{table}.pdf?year={year}")
+    assert paper.content.startswith(b"%PDF")
 
 
 @pytest.mark.parametrize(
