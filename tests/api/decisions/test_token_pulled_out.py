@@ -17,11 +17,11 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
-from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
-from tests.factories.databases import settle
-from tests.fixtures.offices import running_office
-from tests.fixtures.province import rule_packs
-from tests.fixtures.service import settings_for
+from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
+from tests.fixtures.offices import run_office
+from tests.fixtures.province import load_rule_packs
+from tests.fixtures.service import build_test_settings
 from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust
@@ -68,15 +68,15 @@ class Signing:
 async def signing(
     dev_server: WorkflowEnvironment, sqlite_database: Database, tokens: SoftTokens, tmp_path: Path
 ) -> AsyncIterator[Signing]:
-    settle(sqlite_database)
+    set_up_province(sqlite_database)
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
-    settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
+    settings = replace(build_test_settings(tmp_path), signing_keys_dir=keys, trust_dir=trust)
     paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))
-    async with running_office(dev_server, sqlite_database, paperwork=paperwork) as office:
+    async with run_office(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await submit_for_signature(office)
         app = create_app(
-            settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
+            settings, database=sqlite_database, paperwork=paperwork, rulebooks=load_rule_packs(), client=office.client
         )
         async with visit(app) as client:
             yield Signing(client, sqlite_database, tokens, decision)
@@ -106,9 +106,9 @@ async def check_refused_without_token_or_pin(signing: Signing, who: ApiClient, a
         absent = await signing.act(who, act, PIN, key)
     finally:
         signing.tokens.put_back()
-    assert code(absent) == (409, "token_absent")
+    assert read_problem(absent) == (409, "token_absent")
     wrong = await signing.act(who, act, "000000", key)
-    assert code(wrong) == (422, "wrong_secret")
+    assert read_problem(wrong) == (422, "wrong_secret")
     assert PIN not in absent.text + wrong.text
     assert (signing.decision, signing.audit_tags) == before
 
@@ -122,21 +122,21 @@ async def test_an_absent_token_or_a_wrong_pin_signs_nothing_and_uses_up_no_numbe
     # Render the PDF first, so that only signing could change the decision afterwards.
     await signer.do(f"/decisions/{signing.decision_id}/preparation", {})
 
-    key = fresh_key()
+    key = make_unique_key()
     await check_refused_without_token_or_pin(signing, signer, "signature", key)
     assert signing.stage_and_number == (DecisionStage.IN_SIGNING, "")
     receipt = await signing.do(signer, "signature", key)
     assert signing.stage_and_number == (DecisionStage.SIGNED, "")
     assert await signing.do(signer, "signature", key) == receipt
 
-    key = fresh_key()
+    key = make_unique_key()
     await check_refused_without_token_or_pin(signing, clerk, "issue", key)
     assert signing.stage_and_number == (DecisionStage.SIGNED, "")
     with monkeypatch.context() as patch:
         patch.setattr(FolderStore, "put", raise_store_full)
         full = await signing.act(clerk, "issue", PIN, key)
     # The number is recorded, but the numbered PDF could not be stored. A retry stores it under the same number.
-    assert code(full) == (503, "unsettled")
+    assert read_problem(full) == (503, "unsettled")
     assert signing.stage_and_number == (DecisionStage.NUMBERED, "01/QĐ-UBND")
     await signing.do(clerk, "issue", key)
     assert signing.stage_and_number == (DecisionStage.ISSUED, "01/QĐ-UBND")
