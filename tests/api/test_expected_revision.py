@@ -7,7 +7,7 @@ from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.api.features.webhooks.test_inbox import joined
 from tests.api.nominations.test_many_acts import UNITS, proposed
 from tests.api.test_taking_back import stage_of
-from tests.pages.page_reading import open_page, read_page
+from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import sign_in
 
 WHY = {"reason": "Kê khai không đúng"}
@@ -95,7 +95,7 @@ async def test_the_review_of_a_grave_act_is_refused_after_a_change(caller, colle
     case = await proposed(caller, UNITS[0], "Giữ đập")
     await sign_in(caller, UNITS[0])
     form = (await open_page(caller, f"/nominations/{case}")).form("withdraw")
-    review = read_page((await send(caller, form, review="first", **WHY)).text).form("withdraw")
+    review = (await open_review(caller, form, WHY)).form("withdraw")
     await colleague.do(f"/nominations/{case}/consultations", QUESTION)
     assert (await send(caller, review)).status_code == 409
     assert stage_of(service, case) == "in_appraisal"

@@ -89,6 +89,23 @@ async def send(
     return await visitor.post(form.action, data=data, files=files)
 
 
+async def open_review(visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any]) -> PageRead:
+    """Fill in a form, press its button that asks for a review, and return the review page."""
+    answer = await visitor.post(form.action, data=without_papers({**form.untouched, "review": "first", **typed}))
+    page = read_page(answer.text)
+    assert answer.status_code == 200, page.words
+    return page
+
+
+async def send_through_review(visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any]) -> PageRead:
+    """Fill in a form and confirm its review, which must be accepted; return the review page."""
+    review = await open_review(visitor, form, typed)
+    confirmation = review.form(form.value("act"))
+    answer = await visitor.post(confirmation.action, data=confirmation.untouched)
+    assert answer.status_code == 303, read_page(answer.text).words
+    return review
+
+
 def without_papers(fields: Mapping[str, Any]) -> dict[str, Any]:
     """All fields but those in which a file is chosen."""
     return {name: value for name, value in fields.items() if not name.startswith("paper:")}

@@ -16,6 +16,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import MERIT, ApiClient, Json, format_days_ahead, make_unique_key, sign_in_client
+from tests.api.stages import create_nomination_at
 from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import Hand, open_browser_as, pdf
@@ -104,9 +105,12 @@ async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
 
 async def drafted(site: Service, unit: str, name: str) -> str:
     """Create a decision that awaits the vice-chairman's signature."""
-    case = await appraised(site, unit, "sudden", name)
-    body = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
-    return await done(site, "so-noi-vu", "/decisions", body | {"signer_id": "pho-chu-tich"})
+    person = {"subject_kind": "individual", "subject_name": name}
+    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
+        case = await create_nomination_at(
+            caller, "in_signing", unit, draft={"title": f"Tặng Bằng khen {name}"}, **person
+        )
+    return case["decision_id"]
 
 
 async def test_a_unit_proposes_itself_in_3_clicks(browser, site):

@@ -16,7 +16,14 @@ from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import FinalScore
 from tests.fixtures.province import PASSWORD
 from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
-from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
+from tests.pages.page_reading import (
+    FormRead,
+    open_page,
+    open_review,
+    read_page,
+    send,
+    without_papers,
+)
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -304,8 +311,8 @@ async def test_neither_a_secret_nor_a_vote_is_saved(clerk, recorded, populated):
 async def test_a_cancellation_says_first_who_loses_what(clerk, recorded):
     form = (await open_as(clerk, "so-noi-vu", "/decisions/d-0")).form("cancel_decision")
     typed = {"title": "Hủy bỏ", "nomination_id": AWARDED, "ground": "forged_evidence"}
-    typed |= {"signer_id": "chu-tich", "reason": "Kết luận 12", "review": "first"}
-    review_page = read_page((await send(clerk, form, typed)).text)
+    typed |= {"signer_id": "chu-tich", "reason": "Kết luận 12"}
+    review_page = await open_review(clerk, form, typed)
     assert not recorded.keys
     for words in ("Ban Dân tộc", "Kết luận 12"):
         assert words in review_page.text

@@ -4,10 +4,9 @@ from datetime import datetime, timedelta
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
+from tests.api.stages import create_nomination_at
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.support.papers.plain_papers import SECRET
-from tests.support.waiting import wait_until
 
 UNIT = "so-khoa-hoc"
 TODAY = datetime.now(HANOI).date()
@@ -56,16 +55,11 @@ async def test_a_units_decision_for_many_has_the_same_check(caller, service):
 
 
 async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_letter(caller, service):
-    unit, office = await sign_in_client(caller, UNIT), await sign_in_client(caller, "so-noi-vu")
-    proposal = await unit.sudden_proposal(UNIT, "Cứu đê")
-    award = {"award_id": "prime_minister_certificate_of_merit"}
-    case = await unit.open_case("/nominations", proposal | award)
-    await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
-    draft = award | {"title": "Trình Thủ tướng", "nomination_ids": [case], "signer_id": "chu-tich"}
-    letter = await office.open_case("/decisions", draft)
-    for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
-        await (await sign_in_client(caller, login)).do(f"/decisions/{letter}/{act}", {"secret": SECRET})
-    await wait_until(lambda: service.database.records.get_nomination(case).stage == "forwarded")
+    draft = {"title": "Trình Thủ tướng", "signer_id": "chu-tich"}
+    award_id = "prime_minister_certificate_of_merit"
+    forwarded = await create_nomination_at(caller, "forwarded", UNIT, award_id=award_id, draft=draft)
+    case, letter = forwarded["id"], forwarded["decision_id"]
+    office = await sign_in_client(caller, "so-noi-vu")
 
     dated = service.database.records.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"

@@ -14,7 +14,8 @@ from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
-from tests.api.callers import MERIT, make_unique_key, read_problem, sign_in_client
+from tests.api.callers import make_unique_key, read_problem, sign_in_client
+from tests.api.stages import create_nomination_at
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
@@ -67,13 +68,8 @@ class Province:
         await self.do("quan-tri", MODE, {"signing_mode": mode})
 
     async def draft(self, signer):
-        unit = await sign_in_client(self.api, "so-y-te")
-        proposal = await unit.sudden_proposal("so-y-te", f"Cứu nạn {make_unique_key()}")
-        case = await unit.open_case("/nominations", proposal)
-        await self.do("so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
-        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "nomination_ids": [case]}
-        id_ = await self.do("so-noi-vu", "/decisions", body | {"signer_id": signer})
-        self.drafts.append(f"/decisions/{id_}")
+        case = await create_nomination_at(self.api, "in_signing", "so-y-te", draft={"signer_id": signer})
+        self.drafts.append(f"/decisions/{case['decision_id']}")
         return self.drafts[-1]
 
     async def sheet(self):

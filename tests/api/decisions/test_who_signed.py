@@ -13,7 +13,8 @@ from pypdfium2 import PdfDocument
 from suyton.__main__ import run
 from suyton.cli.terminal import Terminal
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, ApiClient, sign_in_client
+from tests.api.callers import ApiClient, sign_in_client
+from tests.api.stages import create_nomination_at
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -46,13 +47,9 @@ def records(service):
 
 
 async def enter_paper(caller, service, unit_id, name):
-    unit, office = await sign_in_client(caller, unit_id), await sign_in_client(caller, "so-noi-vu")
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": name}
-    proposal = await unit.sudden_proposal(unit_id, f"Cứu người ({name})") | person
-    case = await unit.open_case("/nominations", proposal)
-    await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
-    draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
-    id_ = await office.open_case("/decisions", draft | {"nomination_ids": [case]})
+    drafted = await create_nomination_at(caller, "in_signing", unit_id, **person)
+    case, id_ = drafted["id"], drafted["decision_id"]
     clerk = await sign_in_client(caller, "van-thu")
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}

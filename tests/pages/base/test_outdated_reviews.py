@@ -12,7 +12,7 @@ from tests.factories.blanks import MERIT
 from tests.factories.populated import AWAITED, AWARDED, MODEL
 from tests.factories.registrar import PAPER
 from tests.pages.nominations.test_proposals_act import form_for, submit
-from tests.pages.page_reading import open_page, read_page
+from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -31,8 +31,7 @@ async def send(visitor, form, **typed):
 
 async def review(visitor, login, address, act, **typed):
     page = await (open_as(visitor, login, address) if login else open_page(visitor, address))
-    form = page.form(act)
-    return read_page((await send(visitor, form, **{"review": "first"} | typed)).text).form(act)
+    return (await open_review(visitor, page.form(act), typed)).form(act)
 
 
 async def confirm_after_change(visitor, outdated):

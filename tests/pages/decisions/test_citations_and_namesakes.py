@@ -20,7 +20,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from tests.api.callers import make_unique_key
 from tests.factories.blanks import MERIT, blank_decision
 from tests.factories.people_office import PeopleOffice
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.page_reading import open_page, open_review, read_page, send, send_through_review
 from tests.pages.signing_in import open_as, sign_in
 
 HUONG = "Nguyễn Thị Hương"
@@ -83,24 +83,21 @@ async def open_citation(client, decision_id, nth):
 async def test_one_citation_is_changed_after_a_review(clerk, recorded, populated, draft):
     opened = await open_citation(clerk, draft.id, 3)
     assert f"{FLOOD}</textarea>" in opened.text
-    typed = {"merit": "Đã cứu ba người", "review": "first"}
-    review = read_page((await send(clerk, read_page(opened.text).form("word_merit"), typed)).text)
+    review = await open_review(clerk, read_page(opened.text).form("word_merit"), {"merit": "Đã cứu ba người"})
     assert all(words in review.words for words in (SECOND, FLOOD, "Đã cứu ba người"))
     assert "Bác sĩ" not in review.words
     assert not recorded.keys
     back = await send(clerk, review.form("word_merit"), {"review": "change"})
     assert "Đã cứu ba người</textarea>" in back.text
     assert (await send(clerk, review.form("word_merit"), {})).status_code == 303
-    assert recorded.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), typed["merit"], ("d-20-3",)))
+    assert recorded.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), "Đã cứu ba người", ("d-20-3",)))
 
 
 async def test_names_with_the_same_citation_change_together_on_request(clerk, recorded, draft):
     form = read_page((await open_citation(clerk, draft.id, 3)).text).form("word_merit")
-    typed = {"merit": "Đã cứu ba người", "whose": "alike", "review": "first"}
-    review = read_page((await send(clerk, form, typed)).text)
+    review = await send_through_review(clerk, form, {"merit": "Đã cứu ba người", "whose": "alike"})
     assert "Sửa cho 2 tên" in review.words
     assert "Lò Văn Sử" not in review.words
-    await send(clerk, review.form("word_merit"), {})
     assert recorded.last[1].nomination_ids == ("d-20-2", "d-20-3")
 
 
@@ -124,9 +121,7 @@ async def test_one_of_400_names_is_found_and_changed(clerk, recorded, populated)
     (link,) = [one for one in found.links if "chosen=" in one]
     form = (await open_page(clerk, link)).form("word_merit")
     for whose, changed in (("one", 1), ("alike", 400)):
-        typed = {"merit": HOUSING, "whose": whose, "review": "first"}
-        review = read_page((await send(clerk, form, typed)).text)
-        await send(clerk, review.form("word_merit"), {})
+        await send_through_review(clerk, form, {"merit": HOUSING, "whose": whose})
         assert len(recorded.last[1].nomination_ids) == changed
         assert "d-22-399" in recorded.last[1].nomination_ids
 
@@ -142,9 +137,8 @@ async def test_a_correction_names_the_namesake_and_what_it_corrects(clerk, recor
     picked = await send(clerk, page.form("correct_decision"), {"also": "d-21-3", "review": ""})
     typed = {"merit:d-21-3": HOUSING, "signer_id": "chu-tich", "reason": "In sai"}
     form = read_page(picked.text).form("correct_decision")
-    review = read_page((await send(clerk, form, typed | {"also": "", "review": "first"})).text)
+    review = await send_through_review(clerk, form, typed | {"also": ""})
     assert f"{SECOND} → {HOUSING}" in review.words
-    await send(clerk, review.form("correct_decision"), {})
     assert recorded.last[-1].title.startswith("Sửa đổi thành tích trong Quyết định số")
 
 
@@ -152,8 +146,7 @@ async def test_a_cancellation_names_the_namesake(clerk, issued):
     form = (await open_as(clerk, "so-noi-vu", f"/decisions/{issued.id}")).form("cancel_decision")
     assert SECOND in form.text
     typed = {"nomination_id": "d-21-3", "ground": "forged_evidence", "signer_id": "chu-tich"}
-    review = await send(clerk, form, typed | {"reason": "Kết luận 12", "review": "first"})
-    assert SECOND in read_page(review.text).words
+    assert SECOND in (await open_review(clerk, form, typed | {"reason": "Kết luận 12"})).words
 
 
 def read_pdf(answer):

@@ -8,7 +8,7 @@ from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from tests.pages.decisions.test_citations_and_namesakes import store_draft
-from tests.pages.page_reading import read_page, send
+from tests.pages.page_reading import open_review, send
 from tests.pages.signing_in import open_as, sign_in
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
@@ -75,8 +75,7 @@ async def test_a_drafts_standard_title_follows_the_ticked_cases(clerk, recorded,
 async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populated):
     store_draft(populated, "d-51", [("Lò Văn Đọc", "", "Tốt")])  # leaves a case that awaits a decision
     form = (await open_as(visitor, "so-noi-vu", "/decisions/new?nomination_id=d-51-1")).form("draft")
-    typed = {"signer_id": "pho-chu-tich", "review": "first"}
-    review = read_page((await visitor.post(form.action, data=form.untouched | typed)).text).form("draft")
+    review = (await open_review(visitor, form, {"signer_id": "pho-chu-tich"})).form("draft")
     assert all(words in review.text for words in ("ỦY BAN NHÂN DÂN", "Lò Văn Đọc", "Trình ký"))
     assert review.value("confirms")
     assert "Mã tra cứu" not in review.text

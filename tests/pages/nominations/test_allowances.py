@@ -9,7 +9,7 @@ from suyton.domain.decision.decision import build_recipients
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
-from tests.pages.page_reading import open_page, read_page
+from tests.pages.page_reading import open_page, open_review, read_page, send_through_review
 from tests.pages.signing_in import open_as
 from tests.pages.test_pages_render import check_page_is_whole
 
@@ -39,9 +39,8 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
     assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text
-    review = read_page((await submit(visitor, form, number="1", **typed)).text)
+    review = await send_through_review(visitor, form, typed | {"number": "1"})
     assert "nhiều nhất 1 cho mỗi đơn vị đề nghị; chỉ cho Sở Y tế" in review.words
-    assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
     for url in ("/rules", "/rules/own/allowance.moi-so", f"/rules/2026-10/awards/{MERIT}"):
         check_page_is_whole(page := await open_page(visitor, url), url)
         assert "nhiều nhất 1 cho mỗi đơn vị" in page.words
@@ -114,15 +113,13 @@ async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(
     assert "hạn mức 3 không thể đạt được" in read_page((await submit(visitor, form, **typed)).text).words
 
     quota = (await open_page(visitor, f"/rules/own/bloc_ballot.quota?award_id={FLAG}")).form("set_rule")
-    review = read_page((await submit(visitor, quota, value="3", **source)).text)
+    review = await send_through_review(visitor, quota, {"value": "3", **source})
     assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua do Bộ" in review.words
-    assert (await submit(visitor, review.form("set_rule"))).status_code == 303
-    review = read_page((await submit(visitor, form, **typed)).text)
+    review = await send_through_review(visitor, form, typed)
     assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
-    assert (await submit(visitor, review.form("set_allowance"))).status_code == 303
 
     change = (await open_page(visitor, f"/rules/own/allowance.khoi-lon?award_id={FLAG}")).form("set_allowance")
-    review = read_page((await submit(visitor, change, number="2", review="first")).text)
+    review = await open_review(visitor, change, {"number": "2"})
     for number in (3, 2):
         assert f"nhiều nhất {number} cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
     assert "không thể vượt" in review.words

@@ -17,7 +17,7 @@ from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import MINUTES, Registrar
 from tests.fixtures.province import load_rule_packs
-from tests.pages.page_reading import read_page, send
+from tests.pages.page_reading import open_review, read_page, send
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
@@ -74,7 +74,7 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(regist
     await sign_in(clerk, LEADER)
     assert 'name="review" value="first"' in (await clerk.get(f"/rounds/{round_.id}")).text
     form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
-    review = read_page((await send(clerk, form, {"review": "first"})).text).words
+    review = (await open_review(clerk, form, {})).words
     assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
     assert f"Khối đã bỏ phiếu suy tôn: {cases[0].unit_name}" in review
     assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())

@@ -10,7 +10,7 @@ from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.sitting.requests import Postpone, RecordPresence
 from suyton.domain.sitting.state import Guest
 from tests.pages.form_requests import SOON, SOON_UTC
-from tests.pages.page_reading import read_page
+from tests.pages.page_reading import open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
 
 WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
@@ -119,5 +119,5 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
 
 async def test_the_confirmation_of_a_cancellation_says_which_sitting(clerk):
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("cancel")
-    answer = await clerk.post(form.action, data=form.fields | {"reason": "Hoãn", "review": "first"})
-    assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", read_page(answer.text).words)
+    review = await open_review(clerk, form, {"reason": "Hoãn"})
+    assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", review.words)
