@@ -17,6 +17,7 @@ from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import add_to_now, build_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_signed
+from tests.support.statements import sent_to
 
 
 @pytest.fixture
@@ -82,7 +83,11 @@ def test_paging_shows_every_nomination_once(sample_database, limit):
 def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
     listed = sample_database.records.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
-    assert sample_database.records.find_nominations_by_id([*ids, "none"]) == {one.id: one for one in listed}
+    with sent_to(sample_database.engine) as statements:
+        found = sample_database.records.find_nominations_by_id([*ids, "none"])
+    assert found == {one.id: one for one in listed}
+    assert len(found) > 1
+    assert len(statements) == 1
     assert sample_database.records.find_nominations_by_id([]) == {}
 
 
