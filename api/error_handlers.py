@@ -161,7 +161,7 @@ async def _handle_http_exception(request: Request, error: HTTPException) -> Resp
     if is_api_call_outside_api(request):
         return await build_error_response(request, faults.PathNotFound.code, {})
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
-    if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
+    if is_form and request.method in READ_METHODS and not path.startswith(JSON_PATH_PREFIXES):
         return RedirectResponse(_find_parent_page_path(request), HTTPStatus.SEE_OTHER)
     code, facts = _map_http_error_to_code(request, error)
     response = await build_error_response(request, code, facts)

@@ -54,7 +54,7 @@ from api.services.visibility import (
 from api.services.years import get_year_under_review
 from api.web.auth.identity import get_request_language, identify_user_by_session
 from api.web.auth.passkeys import needs_passkey_check
-from api.web.container import Container, get_app_container
+from api.web.container import READ_METHODS, Container, get_app_container
 from api.web.templating import build_case_url, parse_case_from_path
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision, FormDraft
 from suyton.adapters.persistence.accounts.personal import Bookmark, Sidebar
@@ -509,7 +509,7 @@ class SignInNeeded(Exception):
         page, is_act, _ = path.partition("/acts/")
         if is_act:
             return page
-        if self.ctx.request.method == "GET":
+        if self.ctx.request.method in READ_METHODS:
             return self.ctx.current_url
         return self._then or build_case_url(self.ctx.case_chain) or "/"
 
@@ -521,7 +521,7 @@ class PasskeyNeeded(SignInNeeded):
 def require_signed_in(ctx: AnyContext) -> PageContext:
     if not ctx.is_signed_in:
         raise SignInNeeded(ctx)
-    if ctx.case_chain and ctx.request.method == "GET":
+    if ctx.case_chain and ctx.request.method in READ_METHODS:
         # Read the revision before the case, so that the page is never older than its revision.
         _ = ctx.seen_revision
     return ctx

@@ -1,4 +1,7 @@
-"""The entry point for all acts, shared by the JSON routes and the pages."""
+"""The services that perform acts, shared by the JSON routes and the pages.
+
+`Acts.perform_act` takes any request on an existing case. To open a case, vote or sign, call that service directly.
+"""
 
 from collections.abc import Callable
 from functools import partial
