@@ -102,3 +102,15 @@ def one(found: Verdict, rule_id: str) -> Finding:
     """The single finding of a rule."""
     (finding,) = [finding for finding in found.findings if finding.rule_id == rule_id]
     return finding
+
+
+UNFIXABLE_FINDING_CODES = frozenset(
+    {
+        "subject.not_eligible",
+        "ground_subject.not_eligible",
+        "ground_kind.not_eligible",
+        "ground_unknown.not_eligible",
+        "ground_none.not_eligible",
+    }
+)
+"""Codes of findings that no evidence can fix, because the claim itself is wrong."""

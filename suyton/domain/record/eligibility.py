@@ -37,17 +37,6 @@ from suyton.domain.rules.terms import (
     Ground,
 )
 
-UNFIXABLE_FINDING_CODES = frozenset(
-    {
-        "subject.not_eligible",
-        "ground_subject.not_eligible",
-        "ground_kind.not_eligible",
-        "ground_unknown.not_eligible",
-        "ground_none.not_eligible",
-    }
-)
-"""Codes of findings that no evidence can fix, because the claim itself is wrong."""
-
 _ANSWER_RANKS = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE: 2}
 
 

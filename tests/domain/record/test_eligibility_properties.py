@@ -6,7 +6,6 @@ from datetime import date
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES
 from suyton.domain.record.record import (
     Attestation,
     Claim,
@@ -30,6 +29,7 @@ from tests.domain.eligibility_cases import (
     NOT_ELIGIBLE,
     PERSON,
     TITLE,
+    UNFIXABLE_FINDING_CODES,
     YEAR,
     badge,
     build_condition,

@@ -6,11 +6,11 @@ import string
 import pytest
 from hypothesis import given
 
-from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES, parse_needed_fact_code
+from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
-from tests.domain.eligibility_cases import judge_claim
+from tests.domain.eligibility_cases import UNFIXABLE_FINDING_CODES, judge_claim
 from tests.domain.record.test_eligibility_properties import AWARD, claims, records
 
 WORDING = Wording.load()
