@@ -4,6 +4,7 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
+from api.services.temporal.sender import ActSender
 from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
 from tests.api.callers import MERIT, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
@@ -116,17 +117,31 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(wit
     assert read_problem(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
 
 
-async def test_a_years_round_is_opened_by_that_years_leaders_alone(without_temporal, office):
-    last = await sign_in_client(without_temporal, "truong-khoi")
-    this = await sign_in_client(without_temporal, "pho-khoi")
+@pytest.mark.parametrize(
+    ("new_leaders", "leader", "other"),
+    [
+        (None, "pho-khoi", "truong-khoi"),
+        ({"leader_unit_id": "so-giao-duc", "deputy_unit_id": "so-y-te"}, "truong-khoi", "pho-khoi"),
+    ],
+    ids=["so-khoa-hoc leads in 2024", "so-giao-duc is named instead"],
+)
+async def test_a_years_round_is_opened_by_that_years_leaders_alone(
+    without_temporal, office, sqlite_database, monkeypatch, new_leaders, leader, other
+):
+    """``pho-khoi`` acts for so-khoa-hoc, and ``truong-khoi`` for so-giao-duc, which led in 2023."""
+
+    async def record_as_the_workflow_would(_sender, sent_act, case):
+        act = sent_act.request.to_act(sent_act.id, datetime.now(UTC))
+        return sqlite_database.cases.record_round(sent_act.request.validate_and_apply(case.round, act, case.rulebook))
+
+    monkeypatch.setattr(ActSender, "send_opening_act", record_as_the_workflow_would)
+    if new_leaders:
+        await office.do("/blocs/vhxh/years/2024/leaders", new_leaders)
     body = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(9)}
-    assert read_problem(await last.act("/rounds", body)) == (403, "not_authorised")
-    # Whoever may do it gets as far as the engine, which is away here.
-    assert read_problem(await this.act("/rounds", body)) == (503, "engine_away")
-    rotated = {"leader_unit_id": "so-giao-duc", "deputy_unit_id": "so-y-te"}
-    await office.act("/blocs/vhxh/years/2024/leaders", rotated)
-    assert read_problem(await this.act("/rounds", body)) == (403, "not_authorised")
-    assert read_problem(await last.act("/rounds", body)) == (503, "engine_away")
+    refused = await (await sign_in_client(without_temporal, other)).act("/rounds", body)
+    assert read_problem(refused) == (403, "not_authorised")
+    await (await sign_in_client(without_temporal, leader)).do("/rounds", body, 201)
+    assert (await office.read("/rounds/2024.vhxh"))["stage"] == "scoring"
 
 
 async def test_the_next_year_takes_over_the_members_that_still_are(office):

@@ -10,6 +10,7 @@ from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, format_days_ahead, read_problem, sign_in_client
+from tests.api.stages import advance_nomination, create_nomination_at
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs
@@ -148,6 +149,14 @@ async def test_sittings_and_drafts_are_the_centres_own(played, caller):
     assert read_problem(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
     issued = await unit.ask(f"/decisions/{known['decision']}")
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")
+
+    person = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lục Văn Thảo"}
+    case = await create_nomination_at(caller, "in_signing", "ban-dan-toc", **person)
+    draft, office = f"/decisions/{case['decision_id']}", await sign_in_client(caller, "so-noi-vu")
+    assert (await office.ask(draft)).status_code == 200
+    assert read_problem(await unit.ask(draft)) == (404, "unknown")
+    await advance_nomination(caller, case["id"], "awarded")
+    assert (await unit.read(draft))["stage"] == "issued"
 
 
 async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(played, caller):

@@ -35,7 +35,7 @@ async def review(visitor, login, address, act, **typed):
 
 
 async def confirm_after_change(visitor, outdated):
-    """Confirm an outdated review, then the new one twice; return the words of the new one."""
+    """Assert that confirming an outdated review shows a new one; confirm that twice, and return its words."""
     answer = await send(visitor, outdated)
     assert answer.status_code == 200, read_page(answer.text).words
     current = read_page(answer.text)
@@ -45,7 +45,7 @@ async def confirm_after_change(visitor, outdated):
     return current.words
 
 
-async def test_a_rule_that_a_colleague_has_set_meanwhile(visitor):
+async def test_a_rule_is_reviewed_again_if_a_colleague_has_set_it_meanwhile(visitor):
     rule = {"rule": "council_ballot.quorum", **SOURCE}
     url = "/rules/own/council_ballot.quorum"
     reviewed = await review(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
@@ -54,7 +54,7 @@ async def test_a_rule_that_a_colleague_has_set_meanwhile(visitor):
     assert "9/10" in await confirm_after_change(visitor, reviewed)
 
 
-async def test_office_details_that_a_colleague_has_changed(visitor):
+async def test_office_details_are_reviewed_again_if_a_colleague_has_changed_them(visitor):
     url = "/provinces/bac-kan/office"
     reviewed = await review(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
     keeper = await sign_in_client(visitor, "quan-tri")
@@ -63,15 +63,19 @@ async def test_office_details_that_a_colleague_has_changed(visitor):
     assert (await keeper.read(url))["own"]["standing_name"] == "Ban Thi đua"
 
 
-async def test_a_merger_into_a_unit_that_has_another_name_now(visitor, today):
+async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, today):
+    form = (await open_as(visitor, "so-noi-vu", "/units/bao-hiem")).form("merge_unit")
     ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
-    reviewed = await review(visitor, "so-noi-vu", "/units/bao-hiem", "merge_unit", **ending)
-    office = await sign_in_client(visitor, "so-noi-vu")
-    await office.do("/units/so-y-te/spelling", {"name": "Sở Y tế và Dân số"})
-    assert "Sở Y tế và Dân số" in await confirm_after_change(visitor, reviewed)
+    first_review = await open_review(visitor, form, ending)
+    office, new_name = await sign_in_client(visitor, "so-noi-vu"), "Sở Y tế và Dân số"
+    await office.do("/units/so-y-te/spelling", {"name": new_name})
+
+    second_review = await confirm_after_change(visitor, first_review.form("merge_unit"))
+    assert new_name not in first_review.words
+    assert new_name in second_review
 
 
-async def test_an_office_whose_holder_is_another_now(visitor, populated, today):
+async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(visitor, populated, today):
     given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
     reviewed = await review(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
     keeper = await sign_in_client(visitor, "quan-tri")
@@ -80,7 +84,7 @@ async def test_an_office_whose_holder_is_another_now(visitor, populated, today):
     assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
-async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
+async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(clerk, populated):
     form = await form_for(clerk, MERIT, "sudden")
     typed = {"achievement": "Chống lũ", "summary": "Cứu người\ntrong đêm", "review": "first"}
     typed |= {"subject_kind": "individual", "ground_id": "person_sudden"}
@@ -94,7 +98,7 @@ async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
     assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, reviewed)
 
 
-async def test_changes_of_a_name_that_was_corrected_meanwhile(clerk, populated):
+async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(clerk, populated):
     typed = {"signer_id": "chu-tich", "reason": "Kết luận 12", "nomination_id": AWARDED}
     typed |= {"ground": "forged_evidence", f"name:{AWARDED}": "Ban Tôn giáo"}
     forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]

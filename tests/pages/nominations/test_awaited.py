@@ -87,6 +87,9 @@ async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
 
 
 async def test_only_the_central_bodies_see_who_of_the_council_has_yet_to_vote(visitor, cases):
-    unit = await sign_in_client(visitor, "ban-dan-toc")
-    awaited = await unit.ask(f"/nominations/{cases[_S.IN_COUNCIL]}/awaited")
-    assert awaited.json()["items"] == []
+    path = f"/nominations/{cases[_S.IN_COUNCIL]}/awaited"
+    for login in ("so-noi-vu", "thu-ky", "chu-tich", "kiem-toan"):
+        awaited = await (await sign_in_client(visitor, login)).read_list(path)
+        assert ("cast", "council_member") in {(one["act"], one["role"]) for one in awaited}, login
+    proposing_unit = await sign_in_client(visitor, "ban-dan-toc")
+    assert await proposing_unit.read_list(path) == []
