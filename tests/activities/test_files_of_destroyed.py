@@ -24,13 +24,13 @@ from tests.fixtures.service import NO_SERVER, build_test_settings
 from tests.support.papers.plain_papers import plain_paperwork
 
 
-class Stubborn(HeldFiles):
+class FailingStore(HeldFiles):
     """A store that does not let go of one file."""
 
-    stays = ""
+    unremovable_sha256 = ""
 
     def remove(self, sha256: str) -> None:
-        if sha256 == self.stays:
+        if sha256 == self.unremovable_sha256:
             raise StoreUnavailable
         super().remove(sha256)
 
@@ -40,7 +40,7 @@ class Stubborn(HeldFiles):
         return sorted(files, key=lambda one: one.sha256)
 
 
-def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomination:
+def store_refused_case(database: Database, unit_id: str, *files: DocumentReference) -> Nomination:
     """A case that is over, with these files."""
     proposing = Act("k1", samples.build_officer(unit_id), NOW, attachments=files)
     step = nomination.apply_nomination_act(samples.new_nomination(unit_id), NominationAct.PROPOSE, proposing)
@@ -49,32 +49,33 @@ def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomi
     return step.state
 
 
-def destroy(database: Database, case: Nomination) -> None:
+def record_destruction(database: Database, case: Nomination) -> None:
+    """Record in the audit log that the dossier is destroyed, but leave its files in the store."""
     request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
     database.cases.record_nomination(apply_request(case, request, "destroy"))
 
 
 def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
-    store = Stubborn()
+    store = FailingStore()
     first, *others = store.put_texts("1", "2", "3")
-    case = refused(database, "so-y-te", first, *others)
-    destroy(database, case)
+    case = store_refused_case(database, "so-y-te", first, *others)
+    record_destruction(database, case)
     activities = DocumentActivities(plain_paperwork(store), database.certificates, database.cases, database.log)
-    store.stays = first.sha256
+    store.unremovable_sha256 = first.sha256
     with pytest.raises(StoreUnavailable):
         activities.destroy_documents(case.chain)
     assert [store.has(one.sha256) for one in (first, *others)] == [True, False, False]
-    store.stays = ""
+    store.unremovable_sha256 = ""
     activities.destroy_documents(case.chain)
     assert not store.has(first.sha256)
 
 
 def test_a_file_of_several_dossiers_goes_with_the_last(database):
-    (shared,) = Stubborn().put_texts("Tờ trình chung")
-    first, last = (refused(database, unit, shared) for unit in ("so-y-te", "ban-dan-toc"))
-    destroy(database, first)
+    (shared,) = FailingStore().put_texts("Tờ trình chung")
+    first, last = (store_refused_case(database, unit, shared) for unit in ("so-y-te", "ban-dan-toc"))
+    record_destruction(database, first)
     assert database.cases.documents_of(first.chain) == ()
-    destroy(database, last)
+    record_destruction(database, last)
     assert database.cases.documents_of(last.chain) == (shared.sha256,)
     database.handed_in.record_upload(shared, "so-y-te", "to-trinh.pdf", NOW)
     assert database.cases.documents_of(last.chain) == (), "it was handed in anew"
@@ -82,17 +83,20 @@ def test_a_file_of_several_dossiers_goes_with_the_last(database):
 
 async def test_every_night_what_came_back_goes_and_what_stays_is_named(database, tmp_path):
     """A restore puts back every file that the backups have."""
-    store = Stubborn()
-    first, last = store.put_texts("1", "2")
-    case = refused(database, "so-y-te", first, last)
-    destroy(database, case)
-    store.stays = first.sha256
-    found = database.verifications.verify("first night", store)
-    assert (found.broken, found.undestroyed) == (0, (f"{case.chain}: {first.sha256}",))
-    assert [store.has(one.sha256) for one in (first, last)] == [True, False]
+    store = FailingStore()
+    stuck, restored = store.put_texts("1", "2")
+    case = store_refused_case(database, "so-y-te", stuck, restored)
+    record_destruction(database, case)
+    assert (store.has(stuck.sha256), store.has(restored.sha256)) == (True, True)
+
+    store.unremovable_sha256 = stuck.sha256
+    first_night = database.verifications.verify("first night", store)
+    assert (first_night.broken, first_night.undestroyed) == (0, (f"{case.chain}: {stuck.sha256}",))
+    assert (store.has(stuck.sha256), store.has(restored.sha256)) == (True, False)
     health = ServiceHealth(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     named = {one.code: one.named for one in await health.list_failed_checks()}
-    assert named["files_undestroyed"] == found.undestroyed
-    store.stays = ""
+    assert named["files_undestroyed"] == first_night.undestroyed
+
+    store.unremovable_sha256 = ""
     assert database.verifications.verify("second night", store).undestroyed == ()
-    assert not store.has(first.sha256)
+    assert not store.has(stuck.sha256)

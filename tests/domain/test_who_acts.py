@@ -107,6 +107,7 @@ def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority()
 
 
 def build_units(**parents):
+    """Build five units; ``mid="top"`` puts mid under top."""
     ids = ("top", "mid", "low", "other", "far")
     return UnitHistories({one: UnitHistory(one, one, parent_id=parents.get(one, "")) for one in ids})
 
@@ -117,6 +118,7 @@ def merge(units, unit_id, successor_id, day=TODAY):
 
 
 def add_inherited_roles(actor, units):
+    """Add the actor's roles in the units that were merged into theirs or lie under them."""
     held = (*actor.appointments, *derive_merged_unit_roles(actor.appointments, units))
     return replace(actor, appointments=(*held, *derive_child_unit_roles(held, units)))
 
@@ -152,8 +154,11 @@ def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(ow
 
 def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
     units = build_units(mid="top", low="mid")
-    by = build_act(add_inherited_roles(add_roles_of(OFFICE, officer("top")), units))
-    assert changes.set_unit_parent(units, "low", "top", SCOPES, by).state.parent_id == "top"
+    standing_officer_of_top = add_roles_of(OFFICE, officer("top"))
+    actor = add_inherited_roles(standing_officer_of_top, units)
+    assert set(actor.scopes(Role.UNIT_OFFICER, NOW)) == {"top", "mid", "low"}
+    moved = changes.set_unit_parent(units, "low", "top", SCOPES, build_act(actor))
+    assert moved.state.parent_id == "top"
 
 
 def test_nobody_makes_their_own_unit_a_blocs_leader():

@@ -10,10 +10,10 @@ from suyton.transparency.notes import LOG, WITNESS, Note, NoteSignature, Signing
 from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnesses import Witness
 
-PETER = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
-PETERS_OWN = "PRIVATE+KEY+PeterNeumann+c74f20a3+AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz"
-ENOCH = "EnochRoot+af0cfe78+ATtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop"
-SIGNED = """\
+PETER_PUBLIC_KEY = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
+PETER_PRIVATE_KEY = "PRIVATE+KEY+PeterNeumann+c74f20a3+AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz"
+ENOCH_PUBLIC_KEY = "EnochRoot+af0cfe78+ATtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop"
+GO_NOTE = """\
 If you think cryptography is the answer to your problem,
 then you don't know what your problem is.
 
@@ -21,29 +21,33 @@ then you don't know what your problem is.
 — EnochRoot rwz+eBzmZa0SO3NbfRGzPCpDckykFXSdeX+MNtCOXm2/5n2tiOHp+vAF1aGrQ5ovTG01oOTGwnWLox33WWd1RvMc+QQ=
 """
 """From the tests of golang.org/x/mod/sumdb/note."""
-C2SP = """\
+C2SP_NOTE = """\
 This is an example message.
 
 — example.com/foo Uw2QOkn8srV1yJGh2VYRlL1Tnagv1YEq6TfXppzi2ONncAlTgK7Ztg1ERYNZXsYjOBH3mFXmRKuwHjG1Yu72IneyaQM=
 """
-FOO = "example.com/foo+530d903a+AekyeRrm56hApGFkyQR4ZCbV54Id2LKaANYcrnKv3U2k"
+C2SP_PUBLIC_KEY = "example.com/foo+530d903a+AekyeRrm56hApGFkyQR4ZCbV54Id2LKaANYcrnKv3U2k"
 NOW = datetime(2026, 3, 4, 5, 6, 7, tzinfo=UTC)
 
 
 def test_published_notes_are_read_and_signed_to_the_letter():
-    note, key = Note.parse_unverified(SIGNED), SigningKey.parse_private_key(PETERS_OWN)
-    assert str(note) == SIGNED
-    assert (str(key.public_key), key.serialize_private_key()) == (PETER, PETERS_OWN)
-    assert note.signatures[0] == key.sign_note(note.text, NOW)
-    assert all(note.verify_and_get_signing_time(Verifier.parse_public_key(one)) for one in (PETER, ENOCH))
-    assert Note.parse_unverified(C2SP).verify_and_get_signing_time(Verifier.parse_public_key(FOO))
-    assert Note.parse_unverified(C2SP).verify_and_get_signing_time(key.public_key) is None
+    go_note, c2sp_note = Note.parse_unverified(GO_NOTE), Note.parse_unverified(C2SP_NOTE)
+    peter = SigningKey.parse_private_key(PETER_PRIVATE_KEY)
+    assert str(go_note) == GO_NOTE
+    assert (str(peter.public_key), peter.serialize_private_key()) == (PETER_PUBLIC_KEY, PETER_PRIVATE_KEY)
+
+    peters_signature, _enochs_signature = go_note.signatures
+    assert peter.sign_note(go_note.text, NOW) == peters_signature, "Ed25519 is deterministic"
+
+    for note, signer in ((go_note, PETER_PUBLIC_KEY), (go_note, ENOCH_PUBLIC_KEY), (c2sp_note, C2SP_PUBLIC_KEY)):
+        assert note.verify_and_get_signing_time(Verifier.parse_public_key(signer))
+    assert c2sp_note.verify_and_get_signing_time(peter.public_key) is None, "Peter did not sign this one"
 
 
 def test_a_note_with_a_false_signature_of_a_known_key_is_refused():
-    altered = Note.parse_unverified(SIGNED.replace("your problem,", "my problem,"))
+    altered = Note.parse_unverified(GO_NOTE.replace("your problem,", "my problem,"))
     with pytest.raises(ProofFault, match="PeterNeumann"):
-        altered.verify_and_get_signing_time(Verifier.parse_public_key(PETER))
+        altered.verify_and_get_signing_time(Verifier.parse_public_key(PETER_PUBLIC_KEY))
 
 
 def test_a_witness_signs_the_time_too():
@@ -72,14 +76,14 @@ def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
         Note(text.replace("7", "8"), (line,)).verify_and_get_signing_time(witness)
 
 
-@pytest.mark.parametrize("cut", range(0, len(PETER), 5))
+@pytest.mark.parametrize("cut", range(0, len(PETER_PUBLIC_KEY), 5))
 def test_a_key_with_anything_changed_is_none(cut):
-    for changed in (PETER[:cut], f"{PETER[:cut]}A{PETER[cut + 1 :]}"):
-        if changed != PETER:
+    for changed in (PETER_PUBLIC_KEY[:cut], f"{PETER_PUBLIC_KEY[:cut]}A{PETER_PUBLIC_KEY[cut + 1 :]}"):
+        if changed != PETER_PUBLIC_KEY:
             with pytest.raises(ProofFault):
                 Verifier.parse_public_key(changed)
     with pytest.raises(ProofFault):
-        SigningKey.parse_private_key(PETERS_OWN[: cut + 12])
+        SigningKey.parse_private_key(PETER_PRIVATE_KEY[: cut + 12])
 
 
 @pytest.mark.parametrize(
@@ -89,12 +93,12 @@ def test_a_key_with_anything_changed_is_none(cut):
         "x",
         "x\n",
         "x\n\n",
-        SIGNED[:-1],
-        f"\x01{SIGNED}",
-        f"{SIGNED}one more line\n",
-        SIGNED.replace("— PeterNeumann", "— Peter Neumann"),
-        SIGNED.replace("— PeterNeumann", "- PeterNeumann"),
-        SIGNED + SIGNED.splitlines(keepends=True)[-1] * 100,
+        GO_NOTE[:-1],
+        f"\x01{GO_NOTE}",
+        f"{GO_NOTE}one more line\n",
+        GO_NOTE.replace("— PeterNeumann", "— Peter Neumann"),
+        GO_NOTE.replace("— PeterNeumann", "- PeterNeumann"),
+        GO_NOTE + GO_NOTE.splitlines(keepends=True)[-1] * 100,
     ],
 )
 def test_what_is_no_note_is_refused(written):

@@ -133,11 +133,22 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
     assert database.records.list_audit_entries(filters, oldest_first=True).items == newest[::-1]
 
 
-def test_visibility_limits_the_history_too(sample_database):
-    assert _keys(sample_database, visible_to=Visibility(everything=False)) == []
-    assert len(_keys(sample_database, visible_to=Visibility(False, unit_ids=("u3",)))) == 2
-    assert len(_keys(sample_database, visible_to=Visibility(False, round_ids=("2023.vhxh",)))) == 4
-    assert len(_keys(sample_database, visible_to=Visibility(False, round_ids=("2024.vhxh",)))) == 1
+def test_visibility_limits_the_history_too(database):
+    in_bloc = samples.proposed("u0", 2023, key="in the bloc")
+    in_next_year = samples.proposed("u1", 2024, key="in the next year")
+    in_other_bloc = samples.altered(samples.proposed("u2", 2023, key="in another bloc"), bloc_id="kinh-te")
+    for step in (in_bloc, in_next_year, in_other_bloc):
+        database.cases.record_nomination(step)
+    withdrawal = build_act("withdrawn", build_officer("u2"), add_to_now(hours=1), "Xin rút")
+    samples.move(database, in_other_bloc.state, NominationAct.WITHDRAW, withdrawal)
+
+    def list_visible_keys(**scopes):
+        return sorted(key for _, key in _keys(database, visible_to=Visibility(everything=False, **scopes)))
+
+    assert list_visible_keys() == []
+    assert list_visible_keys(unit_ids=("u2",)) == ["in another bloc", "withdrawn"]
+    assert list_visible_keys(round_ids=("2023.vhxh",)) == ["in the bloc"]
+    assert list_visible_keys(round_ids=("2024.vhxh",)) == ["in the next year"]
 
 
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])

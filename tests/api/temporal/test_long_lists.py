@@ -28,7 +28,7 @@ async def service(tmp_path):
 
 
 @pytest.fixture
-def waits(monkeypatch):
+def begun_waits(monkeypatch):
     """Notes each time that an act begins to wait, and lets it wait however slow the machine is."""
     begun = []
 
@@ -42,7 +42,13 @@ def waits(monkeypatch):
 
 
 @pytest.mark.proof
-async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(service, caller, waits, monkeypatch):
+async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
+    service, caller, begun_waits, monkeypatch
+):
+    """Each list has ``NAMES`` nominations, and stops after signalling the first ``BATCH`` until it is released.
+
+    The client sends each next act during that stop: the service, not the client, must do the waiting.
+    """
     held = HeldSignals({A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, A.AWARD, A.CANCEL})
     held.install(monkeypatch)
     container = service.app.state.container
@@ -50,15 +56,15 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
     secretary, office, signer, clerk, unit = [await sign_in_client(caller, one) for one in logins]
 
-    async def after(path, act, next_act):
-        """Send the next act while the list is held, and see that it waits and is then done."""
+    async def send_while_held(path, held_act, next_act):
+        """Send ``next_act``, assert that it waits, release the list's ``held_act``, and return the result."""
         progress = {"placed": BATCH, "total": NAMES}
         await wait_until(lambda: office.read(f"{path}/placing"), lambda now: now == progress)
-        before, sent = len(waits), asyncio.create_task(next_act)
-        await wait_until(lambda: len(waits) > before or sent.done())
+        before, sent = len(begun_waits), asyncio.create_task(next_act)
+        await wait_until(lambda: len(begun_waits) > before or sent.done())
         assert not sent.done(), sent.result()
         case_type, _, case_id = path[1:].partition("s/")
-        await release(service.client, f"{case_type}:{case_id}", act)
+        await release(service.client, f"{case_type}:{case_id}", held_act)
         return await sent
 
     async def sign_and_issue(path):
@@ -70,14 +76,14 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.001), "nomination_ids": ids}
     receipt = await secretary.do_twice("/sittings", body, 201)
     sitting = f"/sittings/{receipt['chain'].partition(':')[2]}"
-    assert waits == []
+    assert begun_waits == []
     await wait_until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
-    await check_page(service, sitting)
+    await assert_page_shows_progress(service, sitting)
     assert read_problem(await unit.ask(f"{sitting}/placing")) == (404, "unknown")
 
     seats = [one["account_id"] for one in (await secretary.read(sitting))["seats"]]
     presence = {"present": seats, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
-    await after(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
+    await send_while_held(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
         member = await sign_in_client(caller, seat)
@@ -86,24 +92,24 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     await wait_until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
 
     body = {"award_id": MERIT, "title": "Tặng", "nomination_ids": ids, "signer_id": "pho-chu-tich"}
-    grant = f"/decisions/{await after(sitting, A.RECOMMEND, office.open_case('/decisions', body))}"
+    grant = f"/decisions/{await send_while_held(sitting, A.RECOMMEND, office.open_case('/decisions', body))}"
     await wait_until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
-    await check_page(service, grant)
-    await after(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
+    await assert_page_shows_progress(service, grant)
+    await send_while_held(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
     assert read_problem(await unit.ask(f"{grant}/placing")) == (404, "unknown")
 
     body = {"title": "Hủy", "signer_id": "pho-chu-tich", "nomination_ids": ids, "reason": "Sai"}
     cancelling = office.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})
-    cancellation = f"/decisions/{await after(grant, A.AWARD, cancelling)}"
+    cancellation = f"/decisions/{await send_while_held(grant, A.AWARD, cancelling)}"
     await sign_and_issue(cancellation)
 
     last = (await office.read(cancellation))["recipients"][-1]["nomination_id"]
     recovery = {"artefact_returned": True, "money_returned_vnd": 0, "reason": "Biên bản số 3"}
-    await after(cancellation, A.CANCEL, office.do(f"/nominations/{last}/recovery", recovery))
+    await send_while_held(cancellation, A.CANCEL, office.do(f"/nominations/{last}/recovery", recovery))
     assert await office.read(f"{cancellation}/placing") == {"placed": NAMES, "total": NAMES}
 
 
-async def check_page(service, path):
+async def assert_page_shows_progress(service, path):
     texts = {"en": f"{BATCH} of {NAMES} added", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")

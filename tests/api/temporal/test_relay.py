@@ -5,13 +5,13 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from api.services.temporal.relay import MessageRelay
+from api.services.temporal.relay import FIRST_WAIT_PASSES, MessageRelay
 from suyton.adapters.persistence.cases.messages import Backlog
 from suyton.domain.signals import Message, NominationWithdrawn
 
 
 class Post:
-    """A relay over a stand-in for the database, in which each sender has one message for a case of its own."""
+    """A relay over a fake database. ``counts`` is each sender's backlog; sender ``x`` writes to the case ``to-x``."""
 
     def __init__(self, **counts):
         self.counts, self.repairs = counts, AsyncMock()
@@ -24,6 +24,7 @@ class Post:
         return [Message(sender, f"to-{sender}", NominationWithdrawn(sender, "Rút", sender))]
 
     async def run_pass(self):
+        """Run the relay once, and return the cases that it signalled."""
         self.repairs.deliver.reset_mock()
         await self.relay.run_once()
         return [call.args[0].receiver for call in self.repairs.deliver.await_args_list]
@@ -36,10 +37,10 @@ async def test_the_wait_doubles_while_nothing_is_taken():
 
 
 async def test_a_list_that_is_still_signalling_is_left_alone():
-    post = Post(moving=400, stuck=1)
+    post = Post(moving=400, stuck=400)
     signalled = []
-    for _ in range(4):
-        post.counts["moving"] -= 20
+    for _ in range(1 + FIRST_WAIT_PASSES):  # the first pass only notes each backlog
+        post.counts["moving"] -= 1
         signalled += await post.run_pass()
     assert signalled == ["to-stuck"]
 

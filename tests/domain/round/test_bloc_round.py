@@ -96,10 +96,16 @@ def test_nobody_checks_their_own_score():
     ids=["leader", "deputy"],
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, foreign):
-    assert check(SCORED, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
+    scored = self_score(SCORING, "98.5", unit=UNIT)
+
+    def check_in_the_name_of(unit_id):
+        request = of_round.CrossCheckScore(actor, unit_id=UNIT, by_unit_id=unit_id, score=Decimal("98.5"))
+        return apply_request(scored, request).state
+
+    assert check_in_the_name_of(own).line(UNIT).cross_checked_by == own
     for borrowed in (foreign, OTHER_UNIT):
         with pytest.raises(errors.NotAuthorised):
-            check(SCORED, "98.5", borrowed, actor)
+            check_in_the_name_of(borrowed)
 
 
 def test_a_checker_speaks_for_a_member_unit_of_their_own():

@@ -47,9 +47,11 @@ def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
 
 
 def test_a_stand_in_counts_for_the_quorum():
-    without = attend(CONVENED, *members(9))
-    assert without.times_postponed == 1
-    assert attend(record(CONVENED), *members(9), "pho-15").stage is SittingStage.VOTING
+    quorum = CONVENED.members * 2 // 3  # ten of fifteen
+    one_too_few = members(quorum - 1)
+    assert attend(CONVENED, *one_too_few).times_postponed == 1
+    with_stand_in = record(CONVENED, replace(SENT, member_id="uy-vien-15", account_id="pho-15"))
+    assert attend(with_stand_in, *one_too_few, "pho-15").stage is SittingStage.VOTING
 
 
 def test_nobody_may_be_sent_unless_the_pack_allows_it():

@@ -57,7 +57,7 @@ async def lose(office: Office, *chains: str) -> None:
         office.started[chain] = chain
 
 
-async def differing(office: Office) -> list[CaseGap]:
+async def list_out_of_sync(office: Office) -> list[CaseGap]:
     """Return where database and Temporal differ on this office's cases; Temporal is shared."""
     ours = {*office.database.progress.list_open_case_chains(), *office.started.values()}
     return [one for one in await office.repairs.list_out_of_sync_cases() if one.chain in ours]
@@ -66,11 +66,11 @@ async def differing(office: Office) -> list[CaseGap]:
 async def lose_and_restart(office: Office) -> None:
     """Lose every running workflow, and repair it."""
     await lose(office)
-    found = await differing(office)
+    found = await list_out_of_sync(office)
     assert {one.chain for one in found} == set(office.database.progress.list_open_case_chains())
     assert {one.gap for one in found} == {Gap.GONE}
     await office.repairs.restart_workflows(found)
-    assert await differing(office) == []
+    assert await list_out_of_sync(office) == []
 
 
 async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_after_each_step(office):
@@ -108,7 +108,7 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
     await lose_and_restart(office)
     await office.seal_and_issue(drafted)
     await office.wait_for_stage((one, other), "awarded")
-    assert await differing(office) == []
+    assert await list_out_of_sync(office) == []
     assert list(office.database.records.find_broken_audit_links()) == []
 
 
@@ -119,12 +119,12 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_resu
     await office.wait_for_stage(other, "acclaimed")
     await office.send_to_appraisal(other)
     assert office.get_stage(lost) == "in_ballot"
-    found = await differing(office)
+    found = await list_out_of_sync(office)
     assert [(one.chain, one.gap) for one in found] == [(f"nomination:{lost}", Gap.GONE)]
     assert list_owed(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
     await office.repairs.restart_workflows(found)
     await office.wait_for_stage(lost, "in_appraisal")
-    assert await differing(office) == []
+    assert await list_out_of_sync(office) == []
 
 
 async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
@@ -138,15 +138,20 @@ async def test_a_case_that_knows_less_than_the_database_restarts_and_signals_wha
     name = await office.create_nomination_at("in_bloc")
     request = OpenBallot(office.leader, await office.time_from_now(days=9))
     opening = replace(request, nominations=office.database.cases.load_nominations([name]))
+    revision_in_workflow = office.round.revision
     await office.record_without_workflow(office.round, opening)
-    (found,) = await differing(office)
+    (found,) = await list_out_of_sync(office)
     assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
-    assert found.registered == found.known + 1
-    # The box was never set up: nobody could vote.
+    assert (found.known, found.registered) == (revision_in_workflow, office.round.revision)
+    assert found.registered == found.known + 1, "the workflow lacks only the opening of the ballot"
+    assert office.get_stage(name) == "in_bloc"
+
+    # Two servers may make the same repair at once.
     await asyncio.gather(office.repairs.restart_workflows([found]), office.repairs.restart_workflows([found]))
     await office.relay_messages()
     await office.wait_for_stage(name, "in_ballot")
-    await office.endorse_in_bloc(name)
+    await office.cast_votes(office.officers, [name])  # possible only if the restart has set up the ballot box
+    await office.wait_for_stage(name, "acclaimed")
 
 
 async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_as_it_is(office, tmp_path):
@@ -156,13 +161,13 @@ async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_a
         _connection(office.database).backup(older_db)
         await office.score_units()
         older_db.backup(_connection(office.database))
-    (found,) = await differing(office)
+    (found,) = await list_out_of_sync(office)
     assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
     assert found.known > found.registered
     assert not await office.repairs.restart_if_lost(office.round_chain)
     await office.repairs.restart_workflows([found])  # somebody has decided to give those acts up
     await office.score_units()
-    assert await differing(office) == []
+    assert await list_out_of_sync(office) == []
 
 
 @asynccontextmanager
@@ -192,7 +197,7 @@ async def restored_under_workers(database: Database, folder: Path) -> AsyncItera
 
 async def test_a_worker_that_remembers_more_than_temporal_hides_no_loss(sqlite_database, tmp_path):
     async with restored_under_workers(sqlite_database, tmp_path) as office:
-        (found,) = await differing(office)
+        (found,) = await list_out_of_sync(office)
         assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
         await office.repairs.restart_workflows([found])
         await office.put_to_vote(office.get_nomination_id(UNITS[0]))

@@ -44,6 +44,7 @@ class Service:
         return {one.kind: one.failure for one in self.store.list_sources()}
 
     def judge(self, issued, at=None):
+        """Return ``good`` if the certificate is valid at this time, or else the cause of its refusal."""
         try:
             certificate = x509.Certificate.load(issued.der)
             require_valid_certificate(certificate, self.trust.load_snapshot(), at or datetime.now(UTC))
@@ -100,10 +101,12 @@ def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, t
 
 
 def test_a_new_responder_speaks_for_an_old_signature(online, service, issued):
-    online.replies["/crl"] = 404, b""
-    online.delegate(valid_from=datetime.now(UTC) - HOUR)
-    service.fetch(issued)
-    assert service.judge(issued, AT) == "good"
+    signed_at, responder_valid_from = AT, datetime.now(UTC) - HOUR
+    assert signed_at < responder_valid_from
+    online.replies["/crl"] = 404, b""  # so that only the OCSP responder can vouch for the certificate
+    online.delegate(valid_from=responder_valid_from)
+    assert service.fetch(issued)["ocsp"] is None, "the responder's answer is fetched without a failure"
+    assert service.judge(issued, at=signed_at) == "good"
 
 
 def test_an_uploaded_list_revokes_despite_a_good_answer(online, service, issued):

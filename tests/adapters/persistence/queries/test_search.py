@@ -35,24 +35,24 @@ def sample_database(database: Database) -> Database:
     return database
 
 
-def found(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
+def search(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
     return [one.subject for one in database.records.search_everything(text, visibility)]
 
 
 @pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
 def test_a_person_is_found_however_the_name_is_typed(sample_database, typed):
-    assert found(sample_database, typed) == ["account:hanh"]
+    assert search(sample_database, typed) == ["account:hanh"]
 
 
 def test_each_kind_is_found_by_what_people_call_it(sample_database):
-    assert found(sample_database, "02/qd") == ["decision:d-1"]
-    assert found(sample_database, "cờ thi đua") == ["decision:d-1"]
-    assert found(sample_database, "hội đồng 05/11/2023") == ["sitting:s-1"]
-    assert found(sample_database, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]
-    assert found(sample_database, "sở y tế") == ["unit:so-y-te"]
-    assert found(sample_database, "đơn vị") == [samples.new_nomination("so-y-te").chain]
-    assert found(sample_database, "sở y tế hạnh") == []
-    assert found(sample_database, " ") == []
+    assert search(sample_database, "02/qd") == ["decision:d-1"]
+    assert search(sample_database, "cờ thi đua") == ["decision:d-1"]
+    assert search(sample_database, "hội đồng 05/11/2023") == ["sitting:s-1"]
+    assert search(sample_database, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]
+    assert search(sample_database, "sở y tế") == ["unit:so-y-te"]
+    assert search(sample_database, "đơn vị") == [samples.new_nomination("so-y-te").chain]
+    assert search(sample_database, "sở y tế hạnh") == []
+    assert search(sample_database, " ") == []
 
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
@@ -65,23 +65,27 @@ def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
 @pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])
 def test_a_units_cases_are_found_by_every_name_it_ever_had(sample_database, typed):
     """One proposed under the old name by the new one, and the other way round."""
-    assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in found(sample_database, typed)
+    assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in search(sample_database, typed)
 
 
 def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
     of_health = "nomination:2023.vhxh.so-y-te.provincial_emulation_flag"
-    assert of_health not in found(sample_database, "dân tộc")
+    assert of_health not in search(sample_database, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
     sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
     sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING, "k", samples.NOW)
-    assert of_health in found(sample_database, "tôn giáo")
+    assert of_health in search(sample_database, "tôn giáo")
 
 
 def test_nobody_finds_what_they_may_not_read(sample_database):
-    of_health = Visibility(False, unit_ids=("so-y-te",))
-    assert found(sample_database, "hanh", of_health) == []
-    assert found(sample_database, "02/qd", of_health) == []
-    assert found(sample_database, "hội đồng", of_health) == []
-    assert found(sample_database, "2023.vhxh", of_health) == [samples.new_nomination("so-y-te").chain]
-    assert found(sample_database, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0] == "round:2023.vhxh"
-    assert found(sample_database, "ban dân tộc", of_health) == ["unit:ban-dan-toc"]
+    of_health = Visibility(everything=False, unit_ids=("so-y-te",))
+    for text, hidden in (("hanh", "account:hanh"), ("02/qd", "decision:d-1"), ("hội đồng", "sitting:s-1")):
+        assert hidden in search(sample_database, text, EVERYTHING)
+        assert search(sample_database, text, of_health) == []
+
+    own, foreign = (samples.new_nomination(unit).chain for unit in ("so-y-te", "ban-dan-toc"))
+    assert {"round:2023.vhxh", own, foreign} <= set(search(sample_database, "2023.vhxh", EVERYTHING))
+    assert search(sample_database, "2023.vhxh", of_health) == [own]
+    of_bloc = Visibility(everything=False, round_ids=("2023.vhxh",))
+    assert search(sample_database, "2023.vhxh", of_bloc)[0] == "round:2023.vhxh"
+    assert search(sample_database, "ban dân tộc", of_health) == ["unit:ban-dan-toc"], "the unit, not its nomination"

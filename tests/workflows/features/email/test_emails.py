@@ -88,7 +88,7 @@ def mailbox(received: Received) -> Iterator[SmtpServer]:
     server.stop()
 
 
-def waits_for(database: Database, login: str, address: str) -> None:
+def opt_in_and_notify(database: Database, login: str, address: str) -> None:
     """Opt somebody in to e-mails, and give them a notice that contains a reason."""
     database.letters.save_preferences(EmailPreferences(login, address, "vi", LONG_AGO))
     facts = {"unit": "Ban Dân tộc", "award": "provincial_emulation_flag", "reason": "bí mật"}
@@ -100,8 +100,8 @@ def waits_for(database: Database, login: str, address: str) -> None:
 
 
 async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, mailbox, received):
-    waits_for(demo_database, UNIT, "lan@example.vn")
-    waits_for(demo_database, "so-y-te", "gone@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, "so-y-te", "gone@example.vn")
     demo_database.letters.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
     set_by(demo_database, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
     client: Client = dev_server.client
@@ -121,7 +121,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
 
 
 async def test_emails_wait_while_the_mail_server_is_unavailable(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     unavailable = SmtpMailer(demo_database, PUBLIC, SmtpServer("smtp://127.0.0.1:1", "x@example.vn"))
     today = date(2026, 3, 5)
     with pytest.raises(MailUnavailable):
@@ -134,7 +134,7 @@ async def test_emails_wait_while_the_mail_server_is_unavailable(demo_database):
 
 async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_off(demo_database):
     demo_database.rulebooks.save_rulebooks(load_rule_packs().packs(), LONG_AGO)
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     at_once = EmailPreferences(
         UNIT, "lan@example.vn", "vi", LONG_AGO, EmailFrequency.NEVER, EmailFrequency.MORNING, EmailFrequency.AT_ONCE
     )
@@ -157,7 +157,7 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
 
 
 def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     now = datetime.now(UTC)
     (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), now).items
     for number in range(79):
@@ -168,7 +168,7 @@ def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
 
 
 def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post, thursday = SmtpMailer(demo_database), date(2026, 4, 23)
     assert post.deliver(thursday) == 1
     (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
@@ -178,7 +178,7 @@ def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
 
 
 def test_nobody_is_written_to_after_their_last_day(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     then = datetime.now(UTC) - timedelta(days=3)
     leaving = DismissPerson(demo_database.accounts.get_actor("quan-tri"), "Nghỉ hưu", then.astimezone(HANOI).date())
     demo_database.people.apply_request(
@@ -196,7 +196,7 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbo
         "so-y-te": "lan@example.vn",
     }
     for login, address in addresses.items():
-        waits_for(demo_database, login, address)
+        opt_in_and_notify(demo_database, login, address)
     assert SmtpMailer(demo_database, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
     assert [one["To"] for one in received.letters] == ["lan@example.vn"]
     refusals = [demo_database.letters.list_sent_emails(one)[0].refusal for one in addresses]
@@ -204,7 +204,7 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbo
 
 
 def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, mailbox, received):
-    waits_for(demo_database, UNIT, "grey@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "grey@example.vn")
     post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
     (message,) = demo_database.letters.list_sent_emails(UNIT)
@@ -215,7 +215,7 @@ def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, m
 
 
 def test_what_was_deferred_all_day_is_included_in_the_next_email(demo_database, mailbox, received):
-    waits_for(demo_database, UNIT, "grey@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "grey@example.vn")
     post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
     assert post.deliver(today + timedelta(days=1)) == 1
@@ -256,7 +256,7 @@ def test_more_tasks_than_an_email_names_are_reported_once(demo_database):
 
 
 def test_what_an_older_version_has_reported_is_not_reported_again(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post = SmtpMailer(demo_database)
     assert post.deliver(THURSDAY) == 1
     demo_database.letters.record_sent_email(replace(demo_database.letters.list_sent_emails(UNIT)[0], reported=None))
@@ -264,9 +264,10 @@ def test_what_an_older_version_has_reported_is_not_reported_again(demo_database)
 
 
 def test_email_follows_the_working_days_that_the_province_has_set(demo_database):
-    waits_for(demo_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     friday, saturday = date(2027, 6, 11), date(2027, 6, 12)
-    for day in (friday, saturday):
-        set_by(demo_database, replace(DAY, day=day, is_worked=day == saturday), str(day))
-    post = SmtpMailer(demo_database)
-    assert (post.deliver(friday), post.deliver(saturday)) == (0, 1)
+    set_by(demo_database, replace(DAY, day=friday, is_worked=False), key="day off")
+    set_by(demo_database, replace(DAY, day=saturday, is_worked=True), key="working day")
+    mailer = SmtpMailer(demo_database)
+    emails_sent = {day: mailer.deliver(day) for day in (friday, saturday)}
+    assert emails_sent == {friday: 0, saturday: 1}

@@ -22,7 +22,7 @@ from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import NO_SERVER, build_test_settings
-from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, waits_for
+from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, opt_in_and_notify
 
 TODAY = date(2026, 3, 5)
 
@@ -30,7 +30,7 @@ TODAY = date(2026, 3, 5)
 @pytest.fixture
 def database(sqlite_database):
     set_up_province(sqlite_database)
-    waits_for(sqlite_database, UNIT, "lan@example.vn")
+    opt_in_and_notify(sqlite_database, UNIT, "lan@example.vn")
     return sqlite_database
 
 
