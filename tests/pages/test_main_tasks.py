@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import MERIT, ApiClient, Json, format_days_ahead, make_unique_key, sign_in_client
-from tests.api.stages import create_nomination_at
+from tests.api.nominations.stages import create_nomination_at
 from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import Hand, open_browser_as, pdf

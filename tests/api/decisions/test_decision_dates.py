@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
-from tests.api.stages import create_nomination_at
+from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 

@@ -15,7 +15,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.email_preferences import EmailPreferences
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
-from tests.api.stages import create_nomination_at
+from tests.api.nominations.stages import create_nomination_at
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server

@@ -14,7 +14,7 @@ from suyton.__main__ import run
 from suyton.cli.terminal import Terminal
 from suyton.domain.calendar import HANOI
 from tests.api.callers import ApiClient, sign_in_client
-from tests.api.stages import create_nomination_at
+from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf

@@ -10,7 +10,7 @@ from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, format_days_ahead, read_problem, sign_in_client
-from tests.api.stages import advance_nomination, create_nomination_at
+from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs

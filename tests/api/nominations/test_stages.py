@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.api.stages import advance_nomination, create_nomination_at
+from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
