@@ -2,11 +2,11 @@
 
 import pytest
 
-from tests.api.stages import advance_nomination, create_nomination_at
+from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
-pytestmark = pytest.mark.proof
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(scope="module")
