@@ -9,6 +9,7 @@ Each archive is the embedded service's folder. Never regenerate them.
   in a ballot that is open until 2199, without a vote yet. The one with the best score was taken off the ballot because
   it was on hold, and the hold is cleared. And the service was stopped while a draft decision was signalling its 80
   nominations.
+- ``var-5.tar.xz`` of bf03d0b9 has nominations at every stage.
 """
 
 import os
@@ -37,18 +38,25 @@ from tests.support.not_run import needs_postgresql
 from tests.support.servers.processes import START_SECONDS, answers, processes, suyton
 
 FIRST_REVISION = "0027"
-DEMOS = {"var-1": ("bac-kan", 2024), "var-2": ("son-ha", 2026), "var-3": ("son-ha", 2026), "var-4": ("son-ha", 2026)}
+DEMOS = {
+    "var-1": ("bac-kan", 2024),
+    "var-2": ("son-ha", 2026),
+    "var-3": ("son-ha", 2026),
+    "var-4": ("son-ha", 2026),
+    "var-5": ("son-ha", 2026),
+}
 """By archive: the province, and the year of its open nominations."""
 CASES_IN_COUNCIL = {
     "var-1": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
     "var-2": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
     "var-3": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
     "var-4": ("so-nong-nghiep", "2026.so-nong-nghiep.national_emulation_fighter.so-nong-nghiep-ba-ho-ngoc-giang"),
+    "var-5": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
 }
 """By archive: a unit's login, and its nomination."""
 LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
-RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}}
+RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}, "var-5": set()}
 """By archive: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
 KILLED_WHILE_UPGRADING = "var-2"
 INTERRUPTED_DRAFT = "d-63fbc4a195"

@@ -1,7 +1,7 @@
-"""Every run of 1.1.0 and 1.2.0 that never needed a repair replays on today's code.
+"""Every run of 1.1.0 to 1.3.0 that never needed a repair replays on today's code.
 
-``histories-3.tar.xz`` and ``histories-4.tar.xz`` hold what ``tests.replay.record`` recorded with the code of a04f0b00
-and c43c46d5. Never regenerate them.
+``histories-3.tar.xz``, ``-4`` and ``-5`` hold what ``tests.replay.record`` recorded with the code of a04f0b00, c43c46d5
+and bf03d0b9. Never regenerate them.
 """
 
 import tarfile
@@ -15,7 +15,7 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from worker import WORKFLOWS
 
 CAUGHT_UP_AFTER_DATA_LOSS = {f"{act}-and-forgotten.3-decision.json" for act in ("signed", "numbered", "issued")}
-"""These runs sent their signals again from a stored state. The upgrade restarts such a run."""
+"""Before 1.3.0, these runs sent their signals again from a stored state. The upgrade restarts such a run."""
 
 
 async def read_histories(archive_name):
@@ -26,8 +26,12 @@ async def read_histories(archive_name):
 
 @pytest.mark.proof
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("archive_name", ["histories-3", "histories-4"])
-async def test_a_released_run_replays_unless_it_was_repaired(archive_name):
+@pytest.mark.parametrize(
+    ("archive_name", "repaired"),
+    [("histories-3", CAUGHT_UP_AFTER_DATA_LOSS), ("histories-4", CAUGHT_UP_AFTER_DATA_LOSS), ("histories-5", set())],
+    ids=["histories-3", "histories-4", "histories-5"],
+)
+async def test_a_released_run_replays_unless_it_was_repaired(archive_name, repaired):
     replayer = Replayer(
         workflows=WORKFLOWS,
         data_converter=DATA_CONVERTER,
@@ -36,4 +40,4 @@ async def test_a_released_run_replays_unless_it_was_repaired(archive_name):
     )
     async with replayer.workflow_replay_iterator(read_histories(archive_name)) as results:
         failed = {result.history.workflow_id async for result in results if result.replay_failure}
-    assert failed == CAUGHT_UP_AFTER_DATA_LOSS
+    assert failed == repaired
