@@ -45,3 +45,9 @@ def run_released(checkout: Path, *arguments: str | Path) -> subprocess.Completed
     """Run Python with this checkout's code."""
     environ = os.environ | build_release_environment(checkout)
     return subprocess.run([sys.executable, *arguments], env=environ, capture_output=True, text=True, check=False)
+
+
+def mark_all_but_latest(values):
+    """Make parameters of one value for each release, oldest first. Only the latest is tested for each commit."""
+    *older, latest = values
+    return [*(pytest.param(one, marks=pytest.mark.exhaustive) for one in older), latest]

@@ -31,6 +31,7 @@ from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.client import Suyton
 from suyton.process import find_free_port
 from tests.compatibility.finishing_staff import finish_every_nomination, staff_of
+from tests.compatibility.released_code import mark_all_but_latest
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
@@ -141,7 +142,7 @@ def assert_candidate_taken_off_is_not_endorsed(staff):
     assert staff.fetch_case(f"nomination:{TAKEN_OFF_BALLOT}")["stage"] == "not_acclaimed"
 
 
-@pytest.mark.parametrize("archive_name", DEMOS)
+@pytest.mark.parametrize("archive_name", mark_all_but_latest(DEMOS))
 def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
     port, open_runs = find_free_port(), read_open_run_ids(home)
     assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs

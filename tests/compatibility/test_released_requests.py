@@ -6,7 +6,7 @@ import httpx
 import pytest
 
 from tests.api.callers import API, sign_in_client
-from tests.compatibility.released_code import RELEASES, check_out_release, run_released
+from tests.compatibility.released_code import RELEASES, check_out_release, mark_all_but_latest, run_released
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 
@@ -27,7 +27,7 @@ async def assert_succeeds(release, *arguments):
     assert ended.returncode == 0, ended.stdout + ended.stderr
 
 
-@pytest.mark.parametrize("commit", RELEASES)
+@pytest.mark.parametrize("commit", mark_all_but_latest(RELEASES))
 async def test_a_release_plays_its_story_and_verifies_the_counts(commit, tmp_path):
     release = check_out_release(commit, tmp_path)
     async with (

@@ -31,6 +31,7 @@ from tests.compatibility.released_code import (
     THIRD_RELEASE,
     build_release_environment,
     check_out_release,
+    mark_all_but_latest,
 )
 from tests.fixtures.database import new_postgres_database
 from tests.support.machine import service_role_url
@@ -121,19 +122,18 @@ def list_tables_with_stale_rows(database_url):
         return [table for table in tables if read_column(database, f"SELECT id FROM {table} WHERE {stale}")]
 
 
-@pytest.mark.parametrize(
-    ("commit", "reported_version", "pack_id"),
-    [
-        (SECOND_RELEASE, None, "2026-10.5"),
-        (THIRD_RELEASE, "1.1.0", "2026-10.6"),
-        (FOURTH_RELEASE, "1.2.0", "2026-10.7"),
-        (FIFTH_RELEASE, "1.3.0", "2026-10.7"),
-    ],
-    ids=[SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, FIFTH_RELEASE],
-)
-def test_cases_at_every_stage_finish_across_a_rolling_upgrade(
-    commit, reported_version, pack_id, postgres_server, tmp_path
-):
+VERSIONS_AND_PACKS = {
+    SECOND_RELEASE: (None, "2026-10.5"),
+    THIRD_RELEASE: ("1.1.0", "2026-10.6"),
+    FOURTH_RELEASE: ("1.2.0", "2026-10.7"),
+    FIFTH_RELEASE: ("1.3.0", "2026-10.7"),
+}
+"""By commit: the version that the release reports, and the id of its newest rule pack."""
+
+
+@pytest.mark.parametrize("commit", mark_all_but_latest(VERSIONS_AND_PACKS))
+def test_cases_at_every_stage_finish_across_a_rolling_upgrade(commit, postgres_server, tmp_path):
+    reported_version, pack_id = VERSIONS_AND_PACKS[commit]
     environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {SECOND_RELEASE, commit}}
     released, users = environs[commit], environs[SECOND_RELEASE]
     is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
