@@ -16,7 +16,7 @@ run: .venv/runtime ## Start the service on this machine, with demo data, and pri
 	@$(BIN)/suyton serve --port $(PORT)
 
 try: .venv/test ## Run the changed tests and the architecture tests, up to the first failure
-	$(TESTS) --exitfirst -m "not exhaustive" $(CHANGED_TESTS) tests/architecture
+	$(TESTS) --exitfirst $(CHANGED_TESTS) tests/architecture
 
 test: .venv/test ## Run all but the slow tests; needs only Python
 	$(TESTS) -m "not slow"

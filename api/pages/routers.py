@@ -1,5 +1,7 @@
 """All page routers. Their order decides which route matches."""
 
+from fastapi import APIRouter
+
 from api.features.archive import pages as archive
 from api.features.exemplars import pages as exemplar_work
 from api.features.exemplars import public_pages as exemplars
@@ -22,6 +24,7 @@ from api.pages.history import history, recent, search
 from api.pages.home import demo, home, live_events, personal, swagger_ui
 from api.pages.nominations import allowances, casework, nomination_list, nominations, proposals, subject_records
 from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
+from api.web.container import READ_SNAPSHOT
 
 ROUTERS = (
     sign_in.router,
@@ -88,3 +91,7 @@ ROUTERS = (
     units.router,
     ballots.receipts_router,
 )
+
+pages_router = APIRouter(dependencies=[READ_SNAPSHOT], include_in_schema=False)
+for router in ROUTERS:
+    pages_router.include_router(router)

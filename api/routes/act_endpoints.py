@@ -1,7 +1,11 @@
 """Generates the JSON route, body model and OpenAPI description of each act from its class.
 
-The body has the request class's user-supplied fields, validated by kind, except those in the URL
-path.
+The body has the request class's user-supplied fields, validated by kind, except those in the URL path. For `Withdraw`,
+the result is the same as this:
+
+    @router.post("/{nomination_id}/withdrawal", name="withdraw")
+    async def withdraw(nomination_id: str, body: NominationWithdraw, caller: SignedIn, key: IdempotencyKey, ...):
+        return await container.acts.perform_act(nomination_id, key, Withdraw(caller.actor, reason=body.reason))
 """
 
 import re
@@ -41,7 +45,7 @@ from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
 from api.web.field_descriptions import SOURCE_CLASSES
-from api.web.route_docs import DATABASE_ACT_ERRORS, WORKFLOW_ACT_ERRORS, Error, Responses, describe
+from api.web.route_docs import DATABASE_ACT_ERRORS, WORKFLOW_ACT_ERRORS, Error, ResponseDocs, describe
 from api.web.routing import API_PREFIX
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
@@ -157,7 +161,7 @@ def _get_request_class(act_class: ActClass) -> AnyRequest:
     return act_class.first_act if issubclass(act_class, Opening) else act_class
 
 
-def _describe_responses(act_class: ActClass, *more: Error) -> Responses:
+def _describe_responses(act_class: ActClass, *more: Error) -> ResponseDocs:
     """Describe an act by an example receipt, its own refusals, and those that its procedure and its fields imply."""
     request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]

@@ -1,5 +1,7 @@
 """All routers of the JSON API."""
 
+from fastapi import APIRouter
+
 from api.features.archive import routes as archive
 from api.features.exemplars import routes as exemplars
 from api.features.history_import import routes as history_imports
@@ -14,6 +16,7 @@ from api.routes import (
     ballots,
     casework,
     decisions,
+    events,
     forms,
     histories,
     movements,
@@ -27,6 +30,8 @@ from api.routes import (
     workflows,
 )
 from api.routes.admin import accounts, assignments, certificates, provinces, rules, units
+from api.web.container import READ_SNAPSHOT
+from api.web.routing import API_PREFIX
 
 ROUTERS = (
     forms.router,
@@ -76,5 +81,11 @@ ROUTERS = (
     subscriptions.router,
 )
 """The routers, in the order in which the OpenAPI document lists them."""
+
+api_router = APIRouter(prefix=API_PREFIX)
+for router in ROUTERS:
+    api_router.include_router(router, dependencies=[READ_SNAPSHOT])
+# No shared read transaction: a client waiting for events would hold a database connection.
+api_router.include_router(events.router)
 
 ROUTES = [route for router in ROUTERS for route in router.routes]

@@ -2,6 +2,9 @@
 "use strict";
 
 const operations = document.getElementById("operations");
+if (location.search === "?all") operations.selectedIndex = 1;
+// Drawing all operations at once takes seconds, so their sections begin closed.
+const chooseExpansion = () => (operations.selectedIndex ? "none" : "list");
 
 function makeKey() {
   // crypto.randomUUID is missing on plain HTTP.
@@ -26,6 +29,7 @@ function explainFailedSignIn(response) {
 const swagger = SwaggerUIBundle({
   dom_id: "#swagger",
   url: operations.value,
+  docExpansion: chooseExpansion(),
   validatorUrl: null,
   tryItOutEnabled: true,
   defaultModelsExpandDepth: -1,
@@ -34,8 +38,7 @@ const swagger = SwaggerUIBundle({
 });
 
 operations.addEventListener("change", () => {
-  // Drawing all operations at once takes seconds, so their sections begin closed.
-  swagger.getConfigs().docExpansion = operations.selectedIndex ? "none" : "list";
+  swagger.getConfigs().docExpansion = chooseExpansion();
   swagger.specActions.updateUrl(operations.value);
   swagger.specActions.download(operations.value);
 });

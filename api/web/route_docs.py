@@ -12,7 +12,7 @@ from api import errors as faults
 from suyton.domain import errors
 
 Error = type[errors.DomainError] | type[faults.ApiFault]
-Responses = dict[int | str, dict[str, Any]]
+ResponseDocs = dict[int | str, dict[str, Any]]
 
 IDEMPOTENCY_ERRORS = (faults.IdempotencyKeyMissing, errors.IdempotencyKeyReused, faults.CsrfMissing)
 DATABASE_ACT_ERRORS = (*IDEMPOTENCY_ERRORS, errors.NotAuthorised, errors.Unknown)
@@ -40,16 +40,16 @@ class _Opaque(BaseModel):
     value: Any = Field(exclude=True)
 
 
-def describe(example: Any, *raised: Error) -> Responses:
+def describe(example: Any, *raised: Error) -> ResponseDocs:
     """Describe a route by its errors and an example of its result. Pass a slow example as a function."""
     return {"default": {"x-example": _Opaque(value=example), "x-errors": _Opaque(value=raised)}}
 
 
-def describe_list(item: Any, *raised: Error) -> Responses:
+def describe_list(item: Any, *raised: Error) -> ResponseDocs:
     return describe(lambda: {"items": [_resolve(item)], "next_cursor": ""}, *raised)
 
 
-def describe_errors(*raised: Error) -> Responses:
+def describe_errors(*raised: Error) -> ResponseDocs:
     return describe(None, *raised)
 
 

@@ -26,6 +26,8 @@ from suyton.domain.sitting.requests import Convene
 from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Council, Province
 
+_CHANGE_REFUSALS = (errors.NotAGrant, errors.NotARecipient, errors.AlreadyCancelled, errors.DossierDestroyed)
+
 
 @dataclass(frozen=True)
 class Opening(HasEndpoint):
@@ -216,14 +218,7 @@ class Correction(Drafting):
     endpoint = Endpoint("/{decision_id}/corrections", "Draft a decision that amends names")
     example = {"title": "Sửa đổi tên đơn vị", "names": {EXAMPLE_ID: "Ban Dân tộc tỉnh"},
                "reason": "In sai tên đơn vị", "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = [
-        errors.NameUnchanged,
-        errors.NotAGrant,
-        errors.NotARecipient,
-        errors.AlreadyCancelled,
-        errors.DossierDestroyed,
-        errors.ReasonMissing,
-    ]
+    refusals = [*_CHANGE_REFUSALS, errors.ReasonMissing, errors.NameUnchanged]
 
     @property
     def nomination_ids(self) -> tuple[str, ...]:
@@ -248,13 +243,7 @@ class Cancellation(Drafting):
     example = {"title": "Hủy bỏ Cờ thi đua", "nomination_ids": [EXAMPLE_ID],
                "ground": "false_declaration", "reason": "Kết luận thanh tra số 12",
                "signer_id": "pho-chu-tich"}  # fmt: skip
-    refusals = [
-        errors.NotAGrant,
-        errors.NotARecipient,
-        errors.AlreadyCancelled,
-        errors.DossierDestroyed,
-        errors.ReasonMissing,
-    ]
+    refusals = [*_CHANGE_REFUSALS, errors.ReasonMissing]
 
     def to_first_request(self, actor: Actor) -> Draft:
         return _build_correct_or_cancel_draft(actor, self)

@@ -7,10 +7,9 @@ from typing import Any, Self
 
 from fastapi import FastAPI
 
-from api.pages import routers as page_routers
 from api.pages.accounts.sign_in import install_sign_in_redirects
+from api.pages.routers import pages_router
 from api.services.background.tasks import BulkActRunner
-from api.web.container import READ_SNAPSHOT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import DomainError
@@ -54,8 +53,7 @@ class RecordedActs:
 def with_recorded_acts(app: FastAPI, recorded: RecordedActs) -> FastAPI:
     """Serve the application's pages, with their acts going only to ``recorded``."""
     other, container = FastAPI(), app.state.container
-    for router in page_routers.ROUTERS:
-        other.include_router(router, dependencies=[READ_SNAPSHOT])
+    other.include_router(pages_router)
     install_sign_in_redirects(other)
     other.state.json_routes = app.state.json_routes
     other.state.container = replace(container, acts=recorded, many_acts=BulkActRunner(container.database.personal))

@@ -9,11 +9,11 @@ from typing import Any
 
 import httpx
 import pytest
-from fastapi import APIRouter, FastAPI
+from fastapi import FastAPI
 from fastapi.routing import RouteContext, iter_route_contexts
 
-from api.pages import routers as page_routers
-from api.routes.routers import ROUTERS
+from api.pages.routers import pages_router
+from api.routes.routers import api_router
 from api.web.routing import API_PREFIX
 from suyton.demo import province
 from suyton.domain.nomination import nomination
@@ -95,13 +95,11 @@ RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
 def every_route(method: str) -> list[RouteContext]:
-    """List the routes of the pages and the JSON API, without the stream of events, which is not answered soon."""
-    site = APIRouter()
-    for router in page_routers.ROUTERS:
-        site.include_router(router)
-    for router in ROUTERS:
-        site.include_router(router, prefix=API_PREFIX)
-    return [one for one in iter_route_contexts(site.routes) if method in one.methods and one.path != "/events"]
+    """List the routes of the pages and the JSON API, without those of events, which wait for one."""
+    every = iter_route_contexts([*pages_router.routes, *api_router.routes])
+    return [
+        one for one in every if method in one.methods and not one.path.removeprefix(API_PREFIX).startswith("/events")
+    ]
 
 
 def build_url(route: RouteContext, named: Mapping[str, str]) -> str | None:

@@ -26,7 +26,7 @@ def redirect_to_openapi_document() -> Response:
 @router.get(f"{API_PREFIX}/docs/{{group}}")
 def redirect_to_swagger_ui(group: str = "") -> Response:
     """Keep the released addresses of the API's manual working."""
-    return RedirectResponse("/docs")
+    return RedirectResponse("/docs?all" if group else "/docs")
 
 
 @router.get("/docs")

@@ -7,6 +7,7 @@ from uuid import uuid4
 from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from api.web.routing import API_PREFIX
 from suyton.adapters.monitoring.logs import request_id
 from suyton.adapters.monitoring.metrics import REFUSALS, REQUESTS
 
@@ -23,9 +24,8 @@ def note_error_code_for_request_log(request: Request, code: str) -> None:
 class RequestMetrics:
     """Sets ``X-Request-ID``, and logs and times requests by route pattern, as URLs may hold searched names."""
 
-    def __init__(self, app: ASGIApp, prefix: str) -> None:
+    def __init__(self, app: ASGIApp) -> None:
         self._app = app
-        self._prefix = prefix
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -52,9 +52,9 @@ class RequestMetrics:
             raise
 
     def _record_metrics_and_log(self, scope: Scope, status: int, seconds: float) -> None:
-        # Routes added by include_router do not know their prefix.
-        found = getattr(scope.get("route"), "path", "").removeprefix(self._prefix)
-        route = found and self._prefix * scope["path"].startswith(f"{self._prefix}/") + found
+        route = getattr(scope.get("route"), "path", "")
+        if route and scope["path"].startswith(f"{API_PREFIX}/"):
+            route = API_PREFIX + route.removeprefix(API_PREFIX)  # an included route does not know its prefix
         method = scope["method"] if scope["method"] in METHODS else "other"
         REQUESTS.labels(method, route or "other", status).observe(seconds)
         extra = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}

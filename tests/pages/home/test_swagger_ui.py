@@ -39,10 +39,12 @@ async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(wi
     assert used == {(tag["name"],) for tag in document["tags"]}
 
 
-@pytest.mark.parametrize("path", ["/docs", "/docs?q=withdraw", "/docs/propose"])
-async def test_a_released_address_of_the_manual_redirects_to_it(without_temporal, path):
+@pytest.mark.parametrize(
+    ("path", "target"), [("/docs", "/docs"), ("/docs?q=withdraw", "/docs"), ("/docs/propose", "/docs?all")]
+)
+async def test_a_released_address_of_the_manual_redirects_to_it(without_temporal, path, target):
     answer = await without_temporal.get(API + path)
-    assert (answer.status_code, answer.headers["location"]) == (307, "/docs")
+    assert (answer.status_code, answer.headers["location"]) == (307, target)
 
 
 async def test_each_example_of_the_route_fits_its_schema(without_temporal):

@@ -32,6 +32,12 @@ from suyton.domain.rules.terms import BaseWage
 
 PAPER_ORIGINAL_KIND = "paper_original"
 """The file kind of the scan of a decision signed by hand."""
+_ANNULMENT_REFUSALS = (
+    errors.NotOnPaper,
+    errors.ChangedSinceEntry,
+    errors.NominationNotReady,
+    errors.NominationBuiltOnEntry,
+)
 
 
 class OnPaper(OnDecision):
@@ -197,13 +203,7 @@ class RequestAnnulment(OnDecision):
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
     example = {"reason": "Ghi nhầm vào dự thảo khác."}
-    refusals = [
-        errors.NotOnPaper,
-        errors.ChangedSinceEntry,
-        errors.NominationNotReady,
-        errors.NominationBuiltOnEntry,
-        errors.AnnulmentPending,
-    ]
+    refusals = [*_ANNULMENT_REFUSALS, errors.AnnulmentPending]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
@@ -223,14 +223,7 @@ class AnnulEntry(OnDecision):
     reason: Remark = ""
     endpoint = Endpoint("/paper-original/annulment", "Annul a paper entry")
     example = {"reason": "Tôi chưa ký dự thảo này."}
-    refusals = [
-        errors.NotOnPaper,
-        errors.ChangedSinceEntry,
-        errors.NominationNotReady,
-        errors.NominationBuiltOnEntry,
-        errors.EntryOfOtherSigner,
-        errors.ReasonMissing,
-    ]
+    refusals = [*_ANNULMENT_REFUSALS, errors.EntryOfOtherSigner, errors.ReasonMissing]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_is_signer_or_has_role(case, act, Role.CHAIRMAN)

@@ -121,18 +121,7 @@ class RecordOpinion(OnSitting):
     endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
     example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
                "paper": example_file("written_opinion", "phieu-y-kien.pdf")}  # fmt: skip
-    refusals = [
-        errors.NotASeat,
-        errors.NotAbsent,
-        errors.AlreadyVoted,
-        errors.BallotClosed,
-        errors.PaperIncomplete,
-        errors.PaperForeign,
-        errors.NotAMark,
-        errors.TooManyMarks,
-        errors.ScanMissing,
-        errors.ScanOfAnotherMember,
-    ]
+    refusals = [*GiveOpinion.refusals, errors.ScanMissing, errors.ScanOfAnotherMember]
 
     def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
