@@ -51,17 +51,7 @@ from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
 from api.web.routing import API_PREFIX, JSON_PATH_PREFIXES, find_nearest_api_path, is_api_call_outside_api
 from suyton.adapters.monitoring.logs import request_id
 from suyton.adapters.persistence.transactions import is_read_only
-from suyton.domain.errors import (
-    DomainError,
-    StepMissing,
-    SubjectElsewhere,
-    TemplateFailed,
-    TemporalUnavailable,
-    Unknown,
-    Unrecordable,
-    WordTemplateFaulty,
-    WordTemplateUnfit,
-)
+from suyton.domain import errors
 
 LIST_FACTS = frozenset(
     {"agencies", "allowed", "awards", "kinds", "known", "missing", "names", "packs", "roles", "subjects", "units"}
@@ -74,7 +64,7 @@ log = logging.getLogger("suyton.api")
 
 
 def install_exception_handlers(app: FastAPI) -> None:
-    for kind in (DomainError, ApiFault, RequestValidationError, HTTPException, *DATABASE_OUTAGES):
+    for kind in (errors.DomainError, ApiFault, RequestValidationError, HTTPException, *DATABASE_OUTAGES):
         app.exception_handler(kind)(_answer_error)
     app.user_middleware.append(Middleware(_GuardMiddleware))  # innermost, so that its answers get every header
 
@@ -121,8 +111,8 @@ async def _answer_error(request: Request, error: Exception) -> Response:
     try:
         try:
             return await _describe_error(request, error)
-        except Unrecordable:
-            return await build_error_response(request, Unrecordable.code, {})
+        except errors.Unrecordable:
+            return await build_error_response(request, errors.Unrecordable.code, {})
     except DATABASE_OUTAGES as outage:
         return await _describe_error(request, outage)
     except Exception:
@@ -132,9 +122,11 @@ async def _answer_error(request: Request, error: Exception) -> Response:
 
 async def _describe_error(request: Request, error: Exception) -> Response:
     match error:
-        case TemporalUnavailable() if await run_in_threadpool(is_read_only, get_app_container(request).database.engine):
+        case errors.TemporalUnavailable() if await run_in_threadpool(
+            is_read_only, get_app_container(request).database.engine
+        ):
             pass  # the workflow did not answer because it cannot record the act
-        case DomainError():
+        case errors.DomainError():
             refusal = await _mask_refusal_of_hidden_case(request, error)
             refusal, steps = await _find_missing_steps(request, refusal)
             fields = select_own_fields(request, refusal.concerns)
@@ -170,7 +162,7 @@ async def _handle_http_exception(request: Request, error: HTTPException) -> Resp
     return response
 
 
-async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> DomainError:
+async def _mask_refusal_of_hidden_case(request: Request, error: errors.DomainError) -> errors.DomainError:
     """Return the refusal, or Unknown if the request names a case hidden from the user."""
     actor = getattr(request.state, "actor", None)
     if actor is None:
@@ -178,13 +170,15 @@ async def _mask_refusal_of_hidden_case(request: Request, error: DomainError) -> 
     named = [*request.path_params.items()][:1]
     if request.method not in READ_METHODS:
         named += await _list_body_string_fields(request)
-    if get_body_type(request) is Proposal and not isinstance(error, SubjectElsewhere):
+    if get_body_type(request) is Proposal and not isinstance(error, errors.SubjectElsewhere):
         named = [one for one in named if one[0] != "subject_id"]  # a proposal may choose the id of a new record
     database = get_app_container(request).database
     return await run_in_threadpool(redact_refusal, database, actor, named, error)
 
 
-async def _find_missing_steps(request: Request, error: DomainError) -> tuple[DomainError, tuple[ActLink, ...]]:
+async def _find_missing_steps(
+    request: Request, error: errors.DomainError
+) -> tuple[errors.DomainError, tuple[ActLink, ...]]:
     """Return the refusal of an API client's act, and the steps that must come before the act."""
     actor, path = getattr(request.state, "actor", None), request.url.path
     if actor is None or request.method in READ_METHODS or not path.startswith(API_PREFIX):
@@ -195,7 +189,7 @@ async def _find_missing_steps(request: Request, error: DomainError) -> tuple[Dom
     if chain == "nomination:" and (round_id := dict(await _list_body_string_fields(request)).get("round_id")):
         chain = f"round:{round_id}"
 
-    def find() -> tuple[DomainError, tuple[ActLink, ...]]:
+    def find() -> tuple[errors.DomainError, tuple[ActLink, ...]]:
         found, steps = find_missing_steps(get_app_container(request).database, actor, error, chain, datetime.now(UTC))
         return found, tuple(one for one in ActLinks(request).list_acts(steps) if one.href != path)
 
@@ -250,8 +244,8 @@ async def build_error_response(
         if wait:
             page.headers["Retry-After"] = wait
         return page
-    if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
-        code = TemplateFailed.code  # API clients know one code; only the messages differ
+    if code in {errors.WordTemplateFaulty.code, errors.WordTemplateUnfit.code}:
+        code = errors.TemplateFailed.code  # API clients know one code; only the messages differ
     sentence = _append_api_advice(request, code, facts, sentence, next_steps)
     document = build_problem_document(code, status, title, sentence, facts, related_fields)
     document["lists"] = _split_list_facts(facts) | dict(lists or {})
@@ -273,7 +267,7 @@ def _append_api_advice(request: Request, code: str, facts: Facts, sentence: str,
         sentences.append(wording.format_message(language, hint, **values))
     for step in steps[:STEPS_IN_MESSAGE]:
         call = f" ({step.method} {step.href})" if step.href else ""
-        if code == StepMissing.code and step is steps[0]:  # its message names the step and the role
+        if code == errors.StepMissing.code and step is steps[0]:  # its message names the step and the role
             sentences = [f"{sentence.removesuffix('.')}{call}."]
         else:
             sentences.append(wording.format_message(language, "request.next_step", call=call, **vars(step)))
@@ -283,7 +277,7 @@ def _append_api_advice(request: Request, code: str, facts: Facts, sentence: str,
 def _pick_api_hint(request: Request, code: str, facts: Facts) -> tuple[str, Facts]:
     if code == faults.PathNotFound.code and (url := find_nearest_api_path(request)):
         return "request.nearest_url", {"url": url}
-    if code == Unknown.code and facts.get("id", "").startswith(f"{facts.get('noun')}:"):
+    if code == errors.Unknown.code and facts.get("id", "").startswith(f"{facts.get('noun')}:"):
         return "request.chain_for_id", facts
     if code == faults.RequestInvalid.code and (known := list_fields_for_unknown_one(request, facts)):
         return "request.known_fields", {"known": ", ".join(known)}

@@ -7,12 +7,7 @@ from typing import Annotated, Generic, TypeVar
 
 from pydantic import BaseModel, Field, SecretStr
 
-from api.schemas.fields import (
-    Id,
-    RequestBody,
-    build_example_config,
-    build_from_attributes,
-)
+from api.schemas.fields import Id, RequestBody, build_example_config, build_from_attributes
 from api.services.queries.explanations import DeadlineSources
 from suyton.adapters.persistence.case_queries import BallotView
 from suyton.adapters.persistence.transactions import Page

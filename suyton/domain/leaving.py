@@ -7,15 +7,7 @@ from datetime import date, datetime, timedelta
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment
 from suyton.domain.calendar import start_of_day, to_local_date
-from suyton.domain.person import (
-    DismissPerson,
-    Office,
-    OnPerson,
-    Person,
-    ReadmitPerson,
-    Relieve,
-    Successor,
-)
+from suyton.domain.person import DismissPerson, Office, OnPerson, Person, ReadmitPerson, Relieve, Successor
 
 _DAY = timedelta(days=1)
 

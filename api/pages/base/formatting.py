@@ -13,10 +13,7 @@ from api.services.queries import summary_text
 from api.services.queries.actor_text import ActorFormatter
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.finding_text import (
-    format_findings,
-    format_refusal_facts,
-)
+from api.services.queries.finding_text import format_findings, format_refusal_facts
 from api.services.queries.summary_text import format_results, format_unmet_conditions
 from api.web.container import Container
 from suyton.adapters.persistence.decisions.queries import DecisionLine

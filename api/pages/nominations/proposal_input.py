@@ -6,14 +6,7 @@ from dataclasses import replace
 from datetime import date
 
 from api.pages.base.context import PageContext
-from api.pages.base.forms import (
-    PAPER_FIELD_PREFIX,
-    Form,
-    FormError,
-    FormErrors,
-    Review,
-    parse_year,
-)
+from api.pages.base.forms import PAPER_FIELD_PREFIX, Form, FormError, FormErrors, Review, parse_year
 from api.pages.nominations import proposal_facts
 from api.pages.nominations.proposal_requirements import (
     AwardRequirements,

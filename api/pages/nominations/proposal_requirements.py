@@ -4,9 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from api.pages.base.context import PageContext
-from api.pages.base.forms import (
-    Form,
-)
+from api.pages.base.forms import Form
 from api.pages.nominations import proposal_facts
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.queries.allowances import AllowanceStatus, list_draft_allowances

@@ -21,6 +21,7 @@ from api.services.typed_proposals import check_movement_and_year, choose_attempt
 from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
+from suyton.domain import errors
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
@@ -30,21 +31,8 @@ from suyton.domain.decision.decision import Decision, build_recipients
 from suyton.domain.decision.issue import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
 from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    AlreadyProposed,
-    DomainError,
-    NoCandidates,
-    RoundExists,
-    StepMissing,
-    Unknown,
-    WrongStage,
-)
 from suyton.domain.merit import normalize_merit
-from suyton.domain.nomination.candidature import (
-    Candidature,
-    check_candidature_dates,
-    validate_candidature_get_route,
-)
+from suyton.domain.nomination.candidature import Candidature, check_candidature_dates, validate_candidature_get_route
 from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
@@ -206,7 +194,7 @@ class CaseOpener:
             receipt = await self._start_case_workflow(
                 sent_act, lambda: self._build_case_with_dossier(request, candidature)
             )
-        except AlreadyProposed:
+        except errors.AlreadyProposed:
             if unsaid:  # it may be a namesake, who was taken for the first nominee only for lack of details on record
                 arguments = self._database, self._rulebooks, actor, typed, unsaid
                 await run_in_threadpool(fill_proposal_defaults, *arguments, doubt_new_details=True)
@@ -296,7 +284,7 @@ class CaseOpener:
         if candidature.home_unit_id:
             province_of = self._records.get_province_of_unit
             if province_of(home.unit_id).id != province_of(candidature.unit_id).id:
-                raise Unknown(noun="unit", id=home.unit_id)
+                raise errors.Unknown(noun="unit", id=home.unit_id)
             units.check_active(home.unit_id, today)
             check_may_propose_for_home_unit(candidature, rule, units)
         check_award_open_to_unit(rule, home, home.name_on(today))
@@ -305,11 +293,11 @@ class CaseOpener:
         """Raise AlreadyProposed unless the nomination is new or was withdrawn."""
         try:
             stored = self._records.get_nomination(nomination_id)
-        except Unknown:
+        except errors.Unknown:
             return
         try:
             request.require_permission(stored, now)
-        except WrongStage as refusal:
+        except errors.WrongStage as refusal:
             raise build_already_proposed_error(stored) from refusal
 
     # --- a round, a sitting, a decision ---
@@ -350,8 +338,8 @@ class CaseOpener:
         province = self._records.get_province(bloc.province_id)
         try:
             members = self._records.get_bloc_year(bloc_id, year)
-        except Unknown:
-            raise StepMissing(act=BlocAct.ROTATE, role=Role.STANDING_OFFICER, round=sent_act.case_id) from None
+        except errors.Unknown:
+            raise errors.StepMissing(act=BlocAct.ROTATE, role=Role.STANDING_OFFICER, round=sent_act.case_id) from None
         today = to_local_date(now)
         rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
         units = self._records.get_unit_histories()
@@ -380,7 +368,7 @@ class CaseOpener:
         _dry_run_opening_act(sent_act, state, rulebook, now)
         self._file_access.check_may_attach(sent_act.request.actor, sent_act.request.attached_files)
         if self._records.find_rounds_by_id([state.id]):
-            raise RoundExists(year=year, round=state.id)
+            raise errors.RoundExists(year=year, round=state.id)
         return RoundCase(state, narrow_rulebook_for_round(rulebook))
 
     def _build_sitting_case(self, sent_act: SentAct, opening: Convening) -> SittingCase:
@@ -480,37 +468,37 @@ class CaseOpener:
         if isinstance(result, Receipt):
             return result
         async with self._sender.mask_temporary_refusal(sent_act):
-            if isinstance(result, DomainError):
+            if isinstance(result, errors.DomainError):
                 raise result
             return await self._sender.send_opening_act(sent_act, result)
 
     def _try_building_case(
         self, sent_act: SentAct, build_case: Callable[[], AnyCase]
-    ) -> Receipt | AnyCase | DomainError:
+    ) -> Receipt | AnyCase | errors.DomainError:
         """Return the receipt if the act is done already, else the new case or the refusal."""
         if done := self._sender.find_receipt(sent_act):
             return done
         try:
             with self._database.read_snapshot():
                 return build_case()
-        except DomainError as refusal:
+        except errors.DomainError as refusal:
             # A concurrent retry of this act may have caused the refusal.
             return self._sender.find_receipt(sent_act) or refusal
 
     def get_nominations_in_order(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
         """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
         if not nomination_ids:
-            raise NoCandidates()
+            raise errors.NoCandidates()
         found = self._records.find_nominations_by_id(nomination_ids)
         if unknown := [one for one in nomination_ids if one not in found]:
-            raise Unknown(noun="nomination", id=unknown[0])
+            raise errors.Unknown(noun="nomination", id=unknown[0])
         nominations = tuple(found[one] for one in dict.fromkeys(nomination_ids))
         if province_id:
             ids = {one.province_id for one in nominations}
             own_province_ids = {one for one in ids if self._records.get_province(one).id == province_id}
             for one in nominations:
                 if one.province_id not in own_province_ids:
-                    raise Unknown(noun="nomination", id=one.id)
+                    raise errors.Unknown(noun="nomination", id=one.id)
         return nominations
 
 

@@ -14,6 +14,7 @@ from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.decisions.signing import ReadPapers
 from suyton.adapters.threads import run_in_threadpool
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
@@ -22,17 +23,6 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    CheckerBusy,
-    DocumentMissing,
-    DocumentNotPrepared,
-    DomainError,
-    KeyResting,
-    Unsettled,
-    WrongCertificate,
-    WrongSecret,
-    WrongStage,
-)
 from suyton.domain.rules.terms import BaseWage
 from suyton.ports import Certificates, Paperwork, SigningWish
 from suyton.ports.documents import SEAL, SIGNATURE
@@ -74,7 +64,7 @@ class SigningActs:
         self._ways_of = get_signing_ways
         self._run_final_check = run_final_check
         self._guesses = RateLimit(
-            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
+            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.KeyResting(seconds=seconds)
         )
 
     def check_signing_method_allowed(self, sent_act: SentAct) -> None:
@@ -104,7 +94,7 @@ class SigningActs:
             if draft.stage in _STAGES_BEFORE_ISSUE and self._sender.find_receipt(sent_act) is None:
                 try:
                     self._run_final_check(draft)
-                except DomainError:
+                except errors.DomainError:
                     request.require_permission(draft, datetime.now(UTC))  # before revealing anything
                     raise
 
@@ -118,15 +108,15 @@ class SigningActs:
         """
         async with self._guesses.get_attempt_lock(account_id):
             try:
-                with self._guesses.count_failed_attempt(account_id, WrongSecret):
+                with self._guesses.count_failed_attempt(account_id, errors.WrongSecret):
                     # In a lambda, so that the signer's first use does not load it on the event loop.
                     certificate = await run_in_threadpool(lambda: self._paperwork.signer.ready(holder, secret, at))
-            except WrongSecret:
+            except errors.WrongSecret:
                 log.info("key.refused", extra={"account": account_id, "key": holder})
                 raise
         bound = await run_in_threadpool(self._certificates.bound_to, holder, at)
         if certificate.fingerprint not in {one.certificate.fingerprint for one in bound}:
-            raise WrongCertificate(subject=certificate.subject)
+            raise errors.WrongCertificate(subject=certificate.subject)
 
     async def sign_decision(self, actor: Actor, key: str, decision_id: str, secret: str) -> Receipt:
         """Prepare the PDF and sign it with the signer's server-side key.
@@ -205,7 +195,7 @@ class SigningActs:
         with self._paperwork.store.open(state.signed_paper.sha256) as content:
             found = self._paperwork.checker.examine(content.read())
         if not found.readable:  # it was readable when it was accepted, so the check broke off
-            raise CheckerBusy(variant="signatures_unchecked")
+            raise errors.CheckerBusy(variant="signatures_unchecked")
         found.check_signatures()
 
     async def _assign_decision_number(self, actor: Actor, key: str, state: Decision) -> Decision:
@@ -216,7 +206,7 @@ class SigningActs:
         sent_act = SentAct(state.id, Number(actor), f"{key}:number")
         try:
             await self._sender.send_act(sent_act)
-        except WrongStage:
+        except errors.WrongStage:
             # Numbered under another key; this request has made the workflow finish the PDF.
             if state.stage is DecisionStage.SIGNED:
                 raise
@@ -226,7 +216,7 @@ class SigningActs:
             await self._sender.send_act(sent_act.with_fresh_update_id())
             numbered = await run_in_threadpool(self._sender.load_case, sent_act)
         if numbered.numbered_paper is None:
-            raise Unsettled()
+            raise errors.Unsettled()
         return numbered
 
     async def submit_sealed_pdf(
@@ -259,7 +249,7 @@ class SigningActs:
         self, paper: DocumentReference | None, decision: Decision, wish: SigningWish, secret: str
     ) -> DocumentReference:
         if paper is None:
-            raise DocumentNotPrepared(title=decision.title)
+            raise errors.DocumentNotPrepared(title=decision.title)
         with self._paperwork.store.open(paper.sha256) as content:
             before = content.read()
         after = self._paperwork.signer.sign(before, wish, secret)
@@ -268,4 +258,4 @@ class SigningActs:
 
     def _check_document_stored(self, document: DocumentReference) -> None:
         if not self._paperwork.store.has(document.sha256):
-            raise DocumentMissing(sha256=document.sha256)
+            raise errors.DocumentMissing(sha256=document.sha256)

@@ -19,15 +19,8 @@ from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
+from suyton.domain import errors
 from suyton.domain.audit import Receipt
-from suyton.domain.errors import (
-    DomainError,
-    EffectsPending,
-    IdempotencyKeyReused,
-    TemporalUnavailable,
-    Unavailable,
-    Unsettled,
-)
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.request import Request, get_request_name
 from workflows.base.ids import build_retry_update_id, build_update_id, is_workflow_case_chain
@@ -114,7 +107,7 @@ class ActSender:
         before = await run_in_threadpool(find_actor)
         is_placed = await wait_for_nomination_updates(count)
         if await run_in_threadpool(find_actor) != before:
-            raise Unsettled()
+            raise errors.Unsettled()
         return is_placed
 
     async def send_act(self, sent_act: SentAct, *, is_new: bool = False) -> Receipt:
@@ -129,11 +122,11 @@ class ActSender:
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
             receipt = followed or await self._send_workflow_update(sent_act, may_repeat=True)
-        except TemporalUnavailable as unavailable:
+        except errors.TemporalUnavailable as unavailable:
             if done := await self._find_confirmed_receipt(sent_act):
                 return done
             if await self.find_receipt_async(sent_act):
-                raise EffectsPending() from unavailable
+                raise errors.EffectsPending() from unavailable
             raise
         await self._wait_for_effects(sent_act)
         return receipt
@@ -148,9 +141,12 @@ class ActSender:
         try:
             pending = handle.execute_update(sent_act.update_name, sent_act.request, **_build_update_options(sent_act))
             return await self._await_receipt(sent_act, pending)
-        except (NotRunning, DomainError) as error:
+        except (NotRunning, errors.DomainError) as error:
             # If a refused request is corrected and sent with the same key, Temporal repeats the refusal.
-            is_about_other = isinstance(error, DomainError) and error.input_hash not in {"", sent_act.request.asked}
+            is_about_other = isinstance(error, errors.DomainError) and error.input_hash not in {
+                "",
+                sent_act.request.asked,
+            }
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
             may_wait = may_repeat and not sent_act.is_on_list
             if (may_repeat and is_about_other) or (may_wait and await self.wait_for_pending_updates(sent_act)):
@@ -158,13 +154,13 @@ class ActSender:
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
-            if isinstance(error, DomainError):
+            if isinstance(error, errors.DomainError):
                 _raise_refusal_or_retry_error(error, obstacle)
         # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
         if done := await self.find_receipt_async(sent_act):
             return done
         sent_act.request.require_permission(await run_in_threadpool(self.load_case, sent_act), datetime.now(UTC))
-        raise TemporalUnavailable()
+        raise errors.TemporalUnavailable()
 
     async def _find_confirmed_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Return the act's receipt if later entries exist, which proves its workflow knows it."""
@@ -191,11 +187,11 @@ class ActSender:
         try:
             sending = self._starts.start_with_options(sent_act.chain, case, send_update_with_start)
             receipt = await self._await_receipt(sent_act, sending)
-        except (NotRunning, TemporalUnavailable) as error:
+        except (NotRunning, errors.TemporalUnavailable) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.find_receipt_async(sent_act):
                 return done
-            raise TemporalUnavailable() from error
+            raise errors.TemporalUnavailable() from error
         await self._wait_for_effects(sent_act)
         return receipt
 
@@ -204,9 +200,9 @@ class ActSender:
         """Wrap an opening act, replacing a temporary refusal with Unsettled."""
         try:
             yield
-        except Unavailable:
+        except errors.Unavailable:
             raise
-        except DomainError as refusal:
+        except errors.DomainError as refusal:
             _raise_refusal_or_retry_error(
                 refusal, await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, refusal)
             )
@@ -231,15 +227,15 @@ def _build_update_options(sent_act: SentAct) -> dict[str, Any]:
     return {"id": sent_act.update_id, "result_type": Receipt, "rpc_timeout": RPC_LIMIT}
 
 
-def _raise_refusal_or_retry_error(refusal: DomainError, obstacle: Obstacle) -> NoReturn:
-    if obstacle is Obstacle.LASTING or isinstance(refusal, Unavailable):
+def _raise_refusal_or_retry_error(refusal: errors.DomainError, obstacle: Obstacle) -> NoReturn:
+    if obstacle is Obstacle.LASTING or isinstance(refusal, errors.Unavailable):
         raise refusal
-    raise Unsettled() from refusal
+    raise errors.Unsettled() from refusal
 
 
 def _check_receipt_matches_act(receipt: Receipt, sent_act: SentAct) -> Receipt:
     request = sent_act.request
     is_same_input = receipt.asked in {"", request.asked} or receipt.asked == request.hash_every_input_field()
     if receipt.tag not in request.possible_audit_tags or not is_same_input:
-        raise IdempotencyKeyReused(key=sent_act.key, chain=receipt.chain, at=receipt.at.isoformat())
+        raise errors.IdempotencyKeyReused(key=sent_act.key, chain=receipt.chain, at=receipt.at.isoformat())
     return receipt

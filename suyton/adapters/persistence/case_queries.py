@@ -26,9 +26,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     Visibility,
     build_visibility_conditions,
 )
-from suyton.adapters.persistence.queries.placing import (
-    get_nomination_update_progress,
-)
+from suyton.adapters.persistence.queries.placing import get_nomination_update_progress
 from suyton.adapters.persistence.queries.search import Search
 from suyton.adapters.persistence.queries.tasks import Tasks
 from suyton.adapters.persistence.queries.todos import Todos

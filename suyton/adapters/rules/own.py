@@ -26,17 +26,9 @@ from suyton.adapters.rules.fingerprint import affects_case_judgement
 from suyton.adapters.rules.pack import Overlay, Pack, parse_awards_and_provisions
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.toml_reader import DataFileFault, Section
+from suyton.domain import errors
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
-from suyton.domain.errors import (
-    AllowanceInvalid,
-    AwardUnknown,
-    DomainError,
-    RuleBelowLaw,
-    RuleUnfounded,
-    RuleValueWrong,
-    Unknown,
-)
 from suyton.domain.rules.allowance import Allowance
 from suyton.domain.rules.edition import Origin, Stated, extract_award_id
 from suyton.domain.rules.own import ALLOWANCE_RULE, BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnRule
@@ -180,7 +172,7 @@ def get_settable_rule(rule: str) -> SettableRule:
         return SettableRule(rule, Shape.ALLOWANCE)
     known = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
     if known is None:
-        raise Unknown(noun="own_rule", id=rule)
+        raise errors.Unknown(noun="own_rule", id=rule)
     return known
 
 
@@ -262,7 +254,7 @@ def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, value: tuple[s
             path = f"{path}.{table['valid_from']}"
         provision = parse_awards_and_provisions(Section("", "", document))[1][path]
     except (DataFileFault, ValueError, IndexError):
-        raise RuleValueWrong(rule=rule.rpartition(".")[2], shape=shape) from None
+        raise errors.RuleValueWrong(rule=rule.rpartition(".")[2], shape=shape) from None
     # A file proves a confirmed citation by quoting it. Here a named user vouches for it.
     term = provision.value
     if isinstance(term, Route | CutOff | Prize | BaseWage):
@@ -372,19 +364,19 @@ def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
 
 def apply_allowed_rules(
     pack: Pack, rules: tuple[OwnRule, ...], national_pack: Pack
-) -> tuple[Pack, Mapping[OwnRule, DomainError]]:
+) -> tuple[Pack, Mapping[OwnRule, errors.DomainError]]:
     """Apply the rules that the pack allows; also return the errors of the rest, as a later law may be stricter."""
-    with suppress(DataFileFault, DomainError):
+    with suppress(DataFileFault, errors.DomainError):
         return apply_own_rules(pack, rules, national_pack), {}
     accepted: list[OwnRule] = []
-    rejected: dict[OwnRule, DomainError] = {}
+    rejected: dict[OwnRule, errors.DomainError] = {}
     for one in rules:
         try:
             apply_own_rules(pack, [*accepted, one], national_pack)
             accepted.append(one)
         except DataFileFault as error:
             rejected[one] = convert_error_to_refusal(error)
-        except DomainError as refusal:
+        except errors.DomainError as refusal:
             rejected[one] = refusal
     return apply_own_rules(pack, accepted, national_pack), rejected
 
@@ -405,7 +397,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
             describe_provision(path, provision) for path, provision in pack.provisions.items()
         )
         if not {*own_rule.value} <= {*known_papers}:
-            raise RuleValueWrong(rule=own_rule.rule, shape=known.shape)
+            raise errors.RuleValueWrong(rule=own_rule.rule, shape=known.shape)
     if known.more is None:
         return dict.fromkeys(paths, found)
     more = _COMPANION_RULES[own_rule.rule.rpartition(".")[2]]
@@ -421,7 +413,7 @@ def _check_own_allowance_references(provisions: Mapping[str, Provision], pack: P
     try:
         check_allowance_references(provisions, pack.provisions)
     except DataFileFault as error:
-        raise AllowanceInvalid(term=error.key.rpartition(".")[2]) from None
+        raise errors.AllowanceInvalid(term=error.key.rpartition(".")[2]) from None
 
 
 def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
@@ -430,7 +422,7 @@ def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: P
     before = pack.provisions[path].value
     rule = path.split(".", 2)[2]
     if route.stations not in list_valid_routes(rule, str(decided_by.value if decided_by else "")):
-        raise RuleValueWrong(rule="route", shape=Shape.WAY)
+        raise errors.RuleValueWrong(rule="route", shape=Shape.WAY)
     dossier = before.dossier if isinstance(before, Route) else ()
     return replace(provision, value=replace(route, dossier=dossier))
 
@@ -442,7 +434,7 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
     awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions, own_award_ids)
     is_lacking = known.is_set_per_award and not own_rule.award_id and not known.can_be_set_for_all_awards
     if is_lacking or (own_rule.award_id and own_rule.award_id not in awards):
-        raise AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(awards))
+        raise errors.AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(awards))
     yield build_rule_path(own_rule.rule, own_rule.award_id)
     if own_rule.award_id or not known.is_set_per_award:
         return
@@ -452,12 +444,12 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
             yield path
 
 
-def convert_error_to_refusal(error: DataFileFault) -> DomainError:
+def convert_error_to_refusal(error: DataFileFault) -> errors.DomainError:
     award = extract_award_id(error.key)
     rule = error.key.rpartition(".")[2]
     if isinstance(error, AsksLess):
         law = describe_provision(error.key, error.law)
         provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
-        return RuleBelowLaw(source=law.source, provision=provision, award=award)
+        return errors.RuleBelowLaw(source=law.source, provision=provision, award=award)
     needs = error.needs if isinstance(error, Unfounded) else rule
-    return RuleUnfounded(rule=rule, needs=needs, award=award)
+    return errors.RuleUnfounded(rule=rule, needs=needs, award=award)

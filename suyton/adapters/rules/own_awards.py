@@ -17,16 +17,7 @@ from suyton.domain.errors import DomainError, NameTaken, OwnAwardInvalid
 from suyton.domain.names import is_same_name
 from suyton.domain.rules.edition import Origin
 from suyton.domain.rules.own import AwardAdviser, OwnAward, derive_own_code
-from suyton.domain.rules.terms import (
-    Citation,
-    CommendationKind,
-    Condition,
-    Measure,
-    Prize,
-    Route,
-    Station,
-    SubjectKind,
-)
+from suyton.domain.rules.terms import Citation, CommendationKind, Condition, Measure, Prize, Route, Station, SubjectKind
 
 OWN_AWARD_CONDITIONS = (Measure.FOREIGNER, Measure.NEVER_HELD, Measure.NOT_POSTHUMOUS, Measure.NEVER_DISCIPLINED)
 """The conditions that need no further values. A rules file may use every measure."""

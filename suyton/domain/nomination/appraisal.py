@@ -14,12 +14,7 @@ from suyton.domain import errors
 from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import (
-    CANCELLED_STAGES,
-    NominationAct,
-    NominationStage,
-    list_audit_tags,
-)
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.reservations import RESERVING_STAGES
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts

@@ -5,10 +5,7 @@ from dataclasses import dataclass
 
 from suyton.domain import errors
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import (
-    CLOSED_STAGES,
-    NominationStage,
-)
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.record.periods import AchievementPeriod
 
 RESERVING_STAGES = frozenset(

@@ -26,12 +26,7 @@ from suyton.domain.record.record import (
     RatingLevel,
     build_initiative_key,
 )
-from suyton.domain.rules.terms import (
-    Condition,
-    GeneralRuleId,
-    Measure,
-    Ratio,
-)
+from suyton.domain.rules.terms import Condition, GeneralRuleId, Measure, Ratio
 
 YearRule = Callable[[ClaimFacts, Condition, int], RuleResult]
 MeasureRule = Callable[[ClaimFacts, Condition], RuleResult]

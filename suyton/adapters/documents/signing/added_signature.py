@@ -13,15 +13,7 @@ from suyton.adapters.documents.page_pictures import is_area_blank
 from suyton.adapters.documents.signing.allowed_additions import has_only_allowed_additions
 from suyton.adapters.documents.signing.evidence import SignedFile
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS
-from suyton.domain.errors import (
-    CertifiedTooLate,
-    DocumentAltered,
-    DocumentMalformed,
-    NotSigned,
-    SealFieldRequired,
-    SignatureCovers,
-    SignatureLocks,
-)
+from suyton.domain import errors
 from suyton.ports.documents import SEAL
 
 TOLERANCE_POINTS = 1.0
@@ -48,30 +40,30 @@ def require_one_added_signature(
         CertifiedTooLate, SealFieldRequired: it would invalidate the earlier signature.
     """
     if not after.startswith(before):
-        raise DocumentAltered(cause="other_original")
+        raise errors.DocumentAltered(cause="other_original")
     if len(after) == len(before):
-        raise NotSigned(field=field_name)
+        raise errors.NotSigned(field=field_name)
     _, end_marker, rest = after[len(before) :].rpartition(b"%%EOF")
     if end_marker and rest.strip(b"\0\t\n\f\r "):
-        raise DocumentAltered(cause="bytes_after_signature")
+        raise errors.DocumentAltered(cause="bytes_after_signature")
     old, new = (PdfFileReader(BytesIO(pdf)) for pdf in (before, after))
     signatures = _list_added_signatures(old, new)
     if not signatures:
-        raise NotSigned(field=field_name)
+        raise errors.NotSigned(field=field_name)
     signature = signatures[0]
     _check_signature_field_and_locks(signature, field_name)
     _check_earlier_signature_survives(old, signature)
     if len(signatures) > 1:
-        raise DocumentAltered(cause="several_signatures", variant="several_signatures")
+        raise errors.DocumentAltered(cause="several_signatures", variant="several_signatures")
     if not _adds_only_signatures(old, new, signature):
         if _has_moved_prepared_field(old, signature):
-            raise DocumentAltered(cause="other_changes", variant="field_moved")
+            raise errors.DocumentAltered(cause="other_changes", variant="field_moved")
         known = _list_object_numbers(old)
         if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):
-            raise DocumentMalformed(
+            raise errors.DocumentMalformed(
                 cause=f"Object {first} fills a gap in a paper of version 1.1 or earlier.", variant="old_paper"
             )
-        raise DocumentAltered(cause="other_changes")
+        raise errors.DocumentAltered(cause="other_changes")
     _check_content_not_covered(before, old, new)
     return SignedFile(after, new), signature
 
@@ -91,7 +83,7 @@ def _list_added_signatures(old: PdfFileReader, new: PdfFileReader) -> list[Embed
     known = {name for name, _, _ in enumerate_sig_fields(old, filled_status=True)}
     filled = {name for name, _, _ in enumerate_sig_fields(new, filled_status=True)}
     if filled - known - {one.field_name for one in new.embedded_signatures}:  # pyHanko skips what it cannot read
-        raise DocumentMalformed(cause="The signature is unreadable, or has an unknown SubFilter.")
+        raise errors.DocumentMalformed(cause="The signature is unreadable, or has an unknown SubFilter.")
     return [one for one in new.embedded_regular_signatures if one.field_name not in known]
 
 
@@ -122,11 +114,11 @@ def _check_signature_field_and_locks(signature: EmbeddedPdfSignature, field_name
             filled.
     """
     if signature.field_name in SIGNATURE_FIELD_LOCKS and signature.field_name != field_name:
-        raise NotSigned(field=field_name)
+        raise errors.NotSigned(field=field_name)
     locked = signature.fieldmdp
     locks = locked is not None and any(map(locked.is_locked, (*FILLABLE_FIELDS, SEAL)))
     if signature.docmdp_level is MDPPerm.NO_CHANGES or (locks and field_name != SEAL):
-        raise SignatureLocks()
+        raise errors.SignatureLocks()
 
 
 def _check_earlier_signature_survives(old: PdfFileReader, signature: EmbeddedPdfSignature) -> None:
@@ -137,9 +129,9 @@ def _check_earlier_signature_survives(old: PdfFileReader, signature: EmbeddedPdf
     """
     for earlier in old.embedded_regular_signatures:
         if _is_certifying_signature(signature):
-            raise CertifiedTooLate()
+            raise errors.CertifiedTooLate()
         if earlier.fieldmdp is not None and earlier.fieldmdp.is_locked(signature.field_name):
-            raise SealFieldRequired()
+            raise errors.SealFieldRequired()
 
 
 def _check_content_not_covered(before: bytes, old: PdfFileReader, new: PdfFileReader) -> None:
@@ -151,7 +143,7 @@ def _check_content_not_covered(before: bytes, old: PdfFileReader, new: PdfFileRe
     for page, (known, present) in enumerate(zip(_iter_page_annotations(old), _iter_page_annotations(new), strict=True)):
         for box in (_read_field_box(present[one]) for one in present.keys() - known):
             if not box.is_empty and not _is_box_clear_of_content(before, old, page, box, known.values()):
-                raise SignatureCovers()
+                raise errors.SignatureCovers()
 
 
 def _is_box_clear_of_content(

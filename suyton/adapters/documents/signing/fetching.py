@@ -29,12 +29,7 @@ from suyton.adapters.documents.signing.certificates import (
 )
 from suyton.adapters.documents.signing.revocation_lists import is_dated_ahead, parse_crl_cached
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
-from suyton.adapters.documents.signing.trust import (
-    TrustFolder,
-    TrustSnapshot,
-    find_crl_signer,
-    get_common_name,
-)
+from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
 from suyton.domain.hashing import hash_text

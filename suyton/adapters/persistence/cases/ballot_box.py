@@ -31,6 +31,7 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain import errors
 from suyton.domain.audit import IN_PLACE_OF_FACT, Entry, SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot.ballot import (
@@ -54,18 +55,6 @@ from suyton.domain.ballot.published import (
     PublishedCount,
     PublishedPaper,
     build_ballot_receipt,
-)
-from suyton.domain.errors import (
-    ActedOnSince,
-    AlreadyVoted,
-    BallotClosed,
-    BallotKeyMissing,
-    BallotNotOpen,
-    IdempotencyKeyReused,
-    PaperUnreadable,
-    StaleRevision,
-    Unknown,
-    WrongStage,
 )
 from suyton.domain.task import Task
 from suyton.ports import BallotKeys, OpenedBox
@@ -125,7 +114,7 @@ class SqlBallotBox:
             if find_entry_by_key(session, entry.chain, entry.key) is not None:
                 return
             if row.stage is not BallotStage.OPEN:
-                raise BallotClosed(ballot=ballot_id)
+                raise errors.BallotClosed(ballot=ballot_id)
             row.state = replace(row.state, closes_at=closes_at)
             set_task_deadlines(session, entry.chain, closes_at)
             _append_ballot_entry(session, row, entry)
@@ -142,10 +131,10 @@ class SqlBallotBox:
             if (not joined and not left) or find_entry_by_key(session, entry.chain, entry.key) is not None:
                 return
             if row.stage is not BallotStage.OPEN:
-                raise BallotClosed(ballot=ballot.id)
+                raise errors.BallotClosed(ballot=ballot.id)
             for one in left:
                 if one.has_voted:
-                    raise AlreadyVoted(voter=one.name)
+                    raise errors.AlreadyVoted(voter=one.name)
                 row.roll.remove(one)
             last = max((one.position for one in row.roll), default=0)
             row.roll += [
@@ -163,7 +152,7 @@ class SqlBallotBox:
             row = _lock_ballot(session, ballot_id)
             if row.stage is not BallotStage.VOID:
                 if row.stage is not BallotStage.OPEN or build_turnout_from_row(row).cast:
-                    raise ActedOnSince()
+                    raise errors.ActedOnSince()
                 row.stage = BallotStage.VOID
                 entry = _build_ballot_entry(ballot_id, "called_off", act_key, at, (_OPEN, _VOID), {})
                 replace_tasks(session, entry.chain, ())
@@ -255,7 +244,7 @@ class SqlBallotBox:
 
     def drop_key(self, ballot_id: str) -> None:
         if self.tally(ballot_id) is None:
-            raise WrongStage(stage=_CLOSED, act="record_count", allowed=_COUNTED)
+            raise errors.WrongStage(stage=_CLOSED, act="record_count", allowed=_COUNTED)
         self._keys.destroy(ballot_id)
 
     def void(self, ballot_id: str, act_key: str, at: datetime) -> Tally | None:
@@ -275,10 +264,10 @@ class SqlBallotBox:
         with self._transactions.open_read_session() as session:
             row = _require_ballot_row_found(session.get(BallotRow, ballot_id), ballot_id)
             if row.stage is not BallotStage.COUNTED:
-                raise WrongStage(stage=row.stage, act="read_count", allowed=BallotStage.COUNTED)
+                raise errors.WrongStage(stage=row.stage, act="read_count", allowed=BallotStage.COUNTED)
             count_row = session.get(CountRow, ballot_id)
             if count_row is None:  # counted before papers were encrypted
-                raise Unknown(noun="published_count", id=ballot_id)
+                raise errors.Unknown(noun="published_count", id=ballot_id)
             return count_file.parse_count_text(count_row.published)
 
     def turnout(self, ballot_id: str) -> Turnout:
@@ -292,7 +281,7 @@ class SqlBallotBox:
         has_returned = exists().where(AppointmentRow.account_id.in_(owner.voters_left), serves_on_council(at))
         known = select(row.id).where(row.id == case_id, row.revision == owner.revision, ~has_message, ~has_returned)
         if not self._transactions.fetch_rows(known, {}):
-            raise StaleRevision(subject=owner.chain)
+            raise errors.StaleRevision(subject=owner.chain)
 
     def is_slate_settled(self, owner_chain: str) -> bool:
         with self._transactions.open_autocommit_session() as session:
@@ -307,7 +296,7 @@ class SqlBallotBox:
     def is_key_gone(self, ballot_id: str) -> bool:
         try:
             self._keys.unseal(ballot_id, [])
-        except BallotKeyMissing as missing:
+        except errors.BallotKeyMissing as missing:
             # A file that cannot be read, for example for its permissions, is not gone.
             return not isinstance(missing.__cause__, OSError) or isinstance(missing.__cause__, FileNotFoundError)
         return False
@@ -322,14 +311,14 @@ class SqlBallotBox:
 
 def _check_ballot_closed(row: BallotRow) -> None:
     if row.stage is not BallotStage.CLOSED:
-        raise WrongStage(stage=row.stage, act="record_count", allowed=BallotStage.CLOSED)
+        raise errors.WrongStage(stage=row.stage, act="record_count", allowed=BallotStage.CLOSED)
 
 
 def _parse_decrypted_paper(ballot_id: str, content: bytes) -> PublishedPaper:
     try:
         return paper.parse_padded_ballot_paper(content)
     except ValueError as error:
-        raise PaperUnreadable(ballot=ballot_id, papers=1) from error
+        raise errors.PaperUnreadable(ballot=ballot_id, papers=1) from error
 
 
 def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:
@@ -338,7 +327,7 @@ def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:
 
 def _require_ballot_row_found(row: BallotRow | None, ballot_id: str) -> BallotRow:
     if row is None:
-        raise Unknown(noun="ballot", id=ballot_id)
+        raise errors.Unknown(noun="ballot", id=ballot_id)
     return row
 
 
@@ -409,7 +398,7 @@ class BallotBoxLocker:
         chain = format_ballot_chain_name(ballot_id)
         found = session.connection().execute(_LOCK_BALLOT, {"ballot": ballot_id, "chain": chain}).first()
         if found is None:
-            raise Unknown(noun="ballot", id=ballot_id)
+            raise errors.Unknown(noun="ballot", id=ballot_id)
         if ballot_id not in self._kept:
             if len(self._kept) >= MAX_CACHED_BALLOTS:
                 self._kept.clear()
@@ -512,15 +501,15 @@ def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: 
 def check_box_accepts_papers(box: LockedBox, at: datetime) -> None:
     """Raise BallotNotOpen or BallotClosed unless the box is open at ``at``; a workflow may close it early."""
     if at < box.ballot.opens_at:
-        raise BallotNotOpen(ballot=box.ballot.id)
+        raise errors.BallotNotOpen(ballot=box.ballot.id)
     if box.stage is not BallotStage.OPEN or at >= box.ballot.closes_at:
-        raise BallotClosed(ballot=box.ballot.id)
+        raise errors.BallotClosed(ballot=box.ballot.id)
 
 
 def mark_as_voted(session: Session, ballot_id: str, voter: Voter) -> None:
     marked = session.connection().execute(_MARK_VOTED, {"ballot": ballot_id, "voter": voter.id})
     if marked.rowcount != 1:
-        raise AlreadyVoted(voter=voter.name)
+        raise errors.AlreadyVoted(voter=voter.name)
 
 
 def drop_voter_task(session: Session, ballot: Ballot, voter: Voter) -> None:
@@ -560,7 +549,7 @@ def build_cast_audit_entry(
 def build_repeated_cast_receipt(earlier_entry: SealedEntry, actor: Actor) -> BallotReceipt:
     """Return an earlier cast's receipt; raise IdempotencyKeyReused if the key is another actor's or act's."""
     if earlier_entry.entry.tag != CAST_TAG or earlier_entry.entry.account_id != actor.account_id:
-        raise IdempotencyKeyReused(key=earlier_entry.entry.key)
+        raise errors.IdempotencyKeyReused(key=earlier_entry.entry.key)
     return build_ballot_receipt(earlier_entry)
 
 

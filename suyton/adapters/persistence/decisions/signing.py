@@ -33,6 +33,7 @@ from suyton.adapters.persistence.tables.signing import (
     SigningBatchRow,
 )
 from suyton.adapters.persistence.transactions import Queries
+from suyton.domain import errors
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import to_local_date
@@ -42,15 +43,6 @@ from suyton.domain.decision.decision import Decision, Recipient, format_decision
 from suyton.domain.decision.issue import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, hash_decision_content
-from suyton.domain.errors import (
-    CertificateTaken,
-    DocumentNotPrepared,
-    IdempotencyKeyReused,
-    NoLiveAssignment,
-    NumberMissing,
-    NumberTaken,
-    Unknown,
-)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.units.organisation import UnitHistories
@@ -79,7 +71,7 @@ def check_and_number_decision(
         if decision.assignment_id:
             _check_assignment_live(session, decision, decision.signed_at)
         if list_recipients_as_of(session, decision, decision.signed_at) != decision.recipients:
-            raise DocumentNotPrepared(title=decision.title)
+            raise errors.DocumentNotPrepared(title=decision.title)
     if decision.stage is DecisionStage.NUMBERED and decision.dated_on is not None:
         return _assign_decision_number(session, step, decision.dated_on.year)
     return step
@@ -105,7 +97,7 @@ def _check_assignment_live(session: Session, decision: Decision, at: datetime) -
     row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     assignment = from_row(row, Assignment) if row else None
     if assignment is None or assignment.signer_id != decision.signer_id or not assignment.is_live(at):
-        raise NoLiveAssignment(signer=decision.signer_name)
+        raise errors.NoLiveAssignment(signer=decision.signer_name)
 
 
 def _check_hand_signer_was_assigned(session: Session, decision: Decision) -> None:
@@ -115,7 +107,7 @@ def _check_hand_signer_was_assigned(session: Session, decision: Decision) -> Non
         row and is_signer_assigned_on(from_row(row, Assignment), decision, get_decision_date(decision))
     ):
         day = get_decision_date(decision).isoformat()
-        raise NoLiveAssignment(signer=decision.signer_name, variant="on_day", day=day)
+        raise errors.NoLiveAssignment(signer=decision.signer_name, variant="on_day", day=day)
 
 
 @dataclass(frozen=True)
@@ -135,7 +127,7 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     requested = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested and settings_row and settings_row.said.is_register_shared:
-        raise NumberMissing()
+        raise errors.NumberMissing()
     number = allocate_number(session, series, decision.id, requested)
     if decision.is_on_paper:
         _continue_series_from_highest(session, series, previous_last)
@@ -150,7 +142,7 @@ def _correct_decision_number(session: Session, step: Step[Decision]) -> Step[Dec
     """Free the decision's old number, and allocate the corrected one."""
     decision = step.state
     if decision.dated_on is None:
-        raise DocumentNotPrepared(title=decision.title)
+        raise errors.DocumentNotPrepared(title=decision.title)
     series = NumberSeries(decision.province_id, decision.dated_on.year, decision.symbol)
     session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
     allocate_number(session, series, decision.id, int(decision.number.partition("/")[0]))
@@ -186,7 +178,7 @@ def set_next_number_of_series(session: Session, series: NumberSeries, number: in
     session.execute(update(DecisionNumberRow).filter_by(**key).values(last=number - 1))
     # Checked after the update, whose row lock keeps others from giving a number meanwhile.
     if session.get(NumberGivenRow, (*key.values(), number)):
-        raise NumberTaken(number=format_decision_number(number, series.symbol))
+        raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
 
 
 def _continue_series_from_highest(session: Session, series: NumberSeries, minimum: int = 0) -> None:
@@ -219,7 +211,7 @@ def allocate_number(session: Session, series: NumberSeries, holder_id: str, requ
             number = own
             break
         if requested:
-            raise NumberTaken(number=format_decision_number(number, series.symbol))
+            raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
         number += 1
     if number != following:
         session.execute(last.values(last=number))
@@ -271,7 +263,7 @@ class SqlCertificates(Queries):
             if (stored := session.get(CertificateRow, fingerprint)) is not None:
                 if is_new_file and stored.holder == bound.holder and stored.unbound_at is None:
                     return build_receipt(next(iter(read_chain_entries(session, chain))))
-                raise CertificateTaken(subject=stored.subject, holder=stored.holder)
+                raise errors.CertificateTaken(subject=stored.subject, holder=stored.holder)
             session.add(_build_certificate_row(step.state))
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
@@ -281,7 +273,7 @@ class SqlCertificates(Queries):
         with self._transactions.open_write_session() as session:
             # Locking creates a chain, which an unknown certificate must not get.
             if session.get(CertificateRow, fingerprint) is None:
-                raise Unknown(noun="certificate", id=fingerprint)
+                raise errors.Unknown(noun="certificate", id=fingerprint)
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.UNBOUND, act):
                 return receipt
@@ -294,7 +286,7 @@ class SqlCertificates(Queries):
         chain, act = certificates.certificate_chain_id(fingerprint), Act(key, actor, at)
         with self._transactions.open_write_session() as session:
             if session.get(CertificateRow, fingerprint) is None:
-                raise Unknown(noun="certificate", id=fingerprint)
+                raise errors.Unknown(noun="certificate", id=fingerprint)
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.TRIED, act):
                 return receipt
@@ -368,7 +360,7 @@ class SigningBatches(Queries):
         with self._transactions.open_write_session() as session:
             if not insert_if_absent(session, SigningBatchRow, **dataclass_to_columns(batch, SigningBatchRow)):
                 if not _require_batch(session, batch.id).is_same_request_as(batch):
-                    raise IdempotencyKeyReused(key=batch.id)
+                    raise errors.IdempotencyKeyReused(key=batch.id)
                 return False
             session.add_all(
                 SigningBatchItemRow(batch_id=batch.id, position=position, **asdict(item))
@@ -460,7 +452,7 @@ def _build_batch_update(batch_id: str) -> Update:
 def _require_batch(session: Session, batch_id: str) -> SigningBatch:
     row = session.get(SigningBatchRow, batch_id)
     if row is None:
-        raise Unknown(noun="signing_batch", id=batch_id)
+        raise errors.Unknown(noun="signing_batch", id=batch_id)
     return _load_batches_with_items(session, (row,))[0]
 
 

@@ -8,13 +8,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision, read_placing_progress
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
-from suyton.adapters.persistence.tables.cases import (
-    CaseRow,
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision

@@ -9,11 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
 from suyton.adapters.persistence.records.record_candidates import load_record_candidates
-from suyton.adapters.persistence.records.record_links import (
-    map_person_ids,
-    read_linked_records,
-    split_for_queries,
-)
+from suyton.adapters.persistence.records.record_links import map_person_ids, read_linked_records, split_for_queries
 from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
 from suyton.adapters.persistence.tables.bodies import UnitRow
@@ -23,12 +19,7 @@ from suyton.domain.final_check.namesakes import NamesakeEvidence, is_worth_compa
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject
-from suyton.domain.record.identity import (
-    Resemblance,
-    SubjectIdentity,
-    build_plain_name_key,
-    compare_subjects,
-)
+from suyton.domain.record.identity import Resemblance, SubjectIdentity, build_plain_name_key, compare_subjects
 from suyton.domain.record.linked_records import LinkedRecords
 
 

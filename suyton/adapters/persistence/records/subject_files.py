@@ -21,13 +21,7 @@ from suyton.adapters.persistence.records.record_links import (
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.record.award_names import resolve_award_ids_by_index
-from suyton.domain.record.fact_acts import (
-    JUDGED_FACT_STATUSES,
-    ClosedYear,
-    FactStanding,
-    Subject,
-    build_subject_record,
-)
+from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, ClosedYear, FactStanding, Subject, build_subject_record
 from suyton.domain.record.fact_copies import drop_copies, map_copies
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.record import FactKind, Initiative, SubjectRecord

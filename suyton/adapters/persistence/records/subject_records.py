@@ -27,10 +27,7 @@ from suyton.adapters.persistence.records.honour_summaries import (
     list_records_with_possible_copies,
     read_last_award_years,
 )
-from suyton.adapters.persistence.records.namesakes import (
-    list_possible_duplicates,
-    read_namesakes,
-)
+from suyton.adapters.persistence.records.namesakes import list_possible_duplicates, read_namesakes
 from suyton.adapters.persistence.records.record_candidates import RecordCandidates, load_record_candidates
 from suyton.adapters.persistence.records.record_conflicts import (
     build_conflict_notices,
@@ -45,11 +42,7 @@ from suyton.adapters.persistence.records.record_links import (
     select_linked_record_ids,
 )
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
-from suyton.adapters.persistence.records.subject_files import (
-    ReaderUnits,
-    build_subject_records,
-    read_subject_files,
-)
+from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.subject_names import (
     check_nominee_kind_fits_record,
     check_nominee_name_matches_record,
@@ -74,14 +67,7 @@ from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
-from suyton.domain.record.fact_acts import (
-    FactAct,
-    FactStanding,
-    RecordedFact,
-    Subject,
-    YearAct,
-    YearStanding,
-)
+from suyton.domain.record.fact_acts import FactAct, FactStanding, RecordedFact, Subject, YearAct, YearStanding
 from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile

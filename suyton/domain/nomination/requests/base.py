@@ -4,19 +4,9 @@ from collections.abc import Mapping
 
 from suyton.domain.authority import Role
 from suyton.domain.nomination import opinions
-from suyton.domain.nomination.limits import (
-    compute_clock_after_act,
-)
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    apply_nomination_act,
-    build_role_scopes,
-)
-from suyton.domain.nomination.procedure import (
-    PROCEDURE,
-    NominationAct,
-    NominationStage,
-)
+from suyton.domain.nomination.limits import compute_clock_after_act
+from suyton.domain.nomination.nomination import Nomination, apply_nomination_act, build_role_scopes
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import Request
 from suyton.domain.rules.rulebook import Rulebook
