@@ -47,7 +47,7 @@ from api.web.invalid_requests import (
 from api.web.middleware.body_limit import BodyRefused
 from api.web.middleware.request_metrics import note_error_code_for_request_log
 from api.web.middleware.security_headers import SecurityHeadersMiddleware
-from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
+from api.web.openapi import PROBLEM_MEDIA_TYPE
 from api.web.routing import API_PREFIX, JSON_PATH_PREFIXES, find_nearest_api_path, is_api_call_outside_api
 from suyton.adapters.monitoring.logs import request_id
 from suyton.adapters.persistence.transactions import is_read_only
@@ -247,9 +247,17 @@ async def build_error_response(
     if code in {errors.WordTemplateFaulty.code, errors.WordTemplateUnfit.code}:
         code = errors.TemplateFailed.code  # API clients know one code; only the messages differ
     sentence = _append_api_advice(request, code, facts, sentence, next_steps)
-    document = build_problem_document(code, status, title, sentence, facts, related_fields)
-    document["lists"] = _split_list_facts(facts) | dict(lists or {})
-    document["next_steps"] = [asdict(step) for step in next_steps]
+    document = {
+        "type": f"urn:suyton:problem:{code}",
+        "title": title,
+        "status": status,
+        "detail": sentence,
+        "code": code,
+        "facts": facts,
+        "concerns": list(related_fields),
+        "lists": _split_list_facts(facts) | dict(lists or {}),
+        "next_steps": [asdict(step) for step in next_steps],
+    }
     headers: Facts = {"Content-Language": language}
     if wait:
         headers["Retry-After"] = wait

@@ -3,7 +3,7 @@
 import json
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from copy import deepcopy
 from functools import cache
 from http import HTTPStatus
@@ -102,23 +102,6 @@ def build_operation_id(route: APIRoute) -> str:
         matched = re.fullmatch(rf"\S*/{group}(/{{\w+}})?", route.path)
         name = name if matched is None else "get" if matched[1] else "list"
     return f"{group}-{name}"
-
-
-def build_problem_document(
-    code: str, status: int, title: str, detail: str, facts: dict[str, str], concerns: Iterable[str]
-) -> dict[str, Any]:
-    """Build an error response body in the format of RFC 9457."""
-    return {
-        "type": f"urn:suyton:problem:{code}",
-        "title": title,
-        "status": status,
-        "detail": detail,
-        "code": code,
-        "facts": facts,
-        "concerns": list(concerns),
-        "lists": {},
-        "next_steps": [],
-    }
 
 
 PUBLISHED_AS = {

@@ -418,7 +418,7 @@ class DismissPerson(OnPerson):
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = [errors.OwnAccount, errors.Unknown, errors.OfficeNotHeld, errors.OfficeHeld]
+    refusals = [errors.OwnAccount, errors.OfficeNotHeld, errors.OfficeHeld]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}

@@ -17,7 +17,7 @@ import pytest
 from openapi_python_client import generate
 from openapi_python_client.config import Config, ConfigFile, MetaType
 
-from api.web.openapi import build_problem_document, load_openapi_document
+from api.web.openapi import load_openapi_document
 from tests.api.callers import KINDS, MERIT, sign_in_client
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import run_service
@@ -60,7 +60,8 @@ def test_every_operation_imports_and_no_body_is_untyped(theirs):
 
 def test_a_code_of_a_later_release_is_read_as_a_string(theirs):
     def parse_code(code: str) -> str:
-        return theirs.models.Problem.from_dict(build_problem_document(code, 409, "", "", {}, ())).code
+        problem = {"type": "", "title": "", "status": 409, "detail": "", "code": code, "facts": {}, "concerns": []}
+        return theirs.models.Problem.from_dict(problem).code
 
     assert parse_code("wrong_stage") is theirs.models.ProblemCode.WRONG_STAGE
     assert parse_code("not_invented_yet") == "not_invented_yet"

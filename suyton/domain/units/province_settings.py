@@ -350,13 +350,7 @@ class UsePicture(OnCentre):
     picture: File
     endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
     example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
-    refusals = [
-        errors.DossierIncomplete,
-        errors.FileKindRefused,
-        errors.PictureDamaged,
-        errors.PictureTooLarge,
-        errors.Unknown,
-    ]
+    refusals = [errors.DossierIncomplete, errors.FileKindRefused, errors.PictureDamaged, errors.PictureTooLarge]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.picture is None:
@@ -376,7 +370,6 @@ class DropFile(OnCentre):
     reason: Reason
     endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
-    refusals = [errors.Unknown]
 
     def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()

@@ -62,7 +62,6 @@ class OnPaper(OnDecision):
         errors.ChairmanAlone,
         errors.NumberTaken,
         errors.NumberInvalid,
-        errors.DocumentMissing,
         errors.NotAScan,
         errors.ScanInParts,
         errors.ScanIsDraft,
