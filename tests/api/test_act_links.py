@@ -17,7 +17,7 @@ from suyton.domain.sitting.state import ItemVote
 from suyton.wording import Wording
 from tests.demo.api_route import find_route_name
 from tests.domain import cases
-from tests.domain.ballot.test_paper_counts import ENTERED
+from tests.domain.ballot.paper_counts import ENTERED
 from tests.domain.case_types import CASE_TYPES
 from tests.factories.act_samples import prepare_case
 

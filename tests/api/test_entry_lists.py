@@ -15,7 +15,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.errors import StoreUnavailable
 from suyton.domain.person import Appoint, DismissPerson
 from suyton.domain.units.organisation import UnitEnding
-from tests.adapters.spreadsheets.test_lists_of_offices import table, written
+from tests.adapters.spreadsheets.office_lists import table, written
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 

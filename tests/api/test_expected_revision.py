@@ -3,10 +3,9 @@
 import httpx
 import pytest
 
+from tests.api.accounts.new_accounts import joined
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
-from tests.api.features.webhooks.test_inbox import joined
-from tests.api.nominations.test_many_acts import UNITS, proposed
-from tests.api.test_taking_back import stage_of
+from tests.api.nominations.proposals import UNITS, proposed, stage_of
 from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import sign_in
 

@@ -4,16 +4,11 @@ import httpx
 import pytest
 
 from tests.api.callers import Json
-from tests.api.nominations.test_many_acts import UNITS, proposed
-from tests.fixtures.service import Service
+from tests.api.nominations.proposals import UNITS, proposed, stage_of
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
-
-
-def stage_of(service: Service, case: str) -> str:
-    return service.database.records.get_nomination(case).stage
 
 
 async def send_return(caller: httpx.AsyncClient, case: str, typed: Json) -> httpx.Response:

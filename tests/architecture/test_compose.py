@@ -18,12 +18,12 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 from suyton.cli.temporal_download import find_or_download_temporal_cli
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES
 from suyton.settings import Settings, to_env_var_name
+from tests.architecture.environment import SETTINGS
 from tests.support.command_line import parse
 from tests.support.servers.small_servers import closed_address, serving_text
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads((HOME / "tests/support/compose_spec/compose-spec.json").read_text(encoding="utf-8"))
-SETTINGS = {to_env_var_name(setting.name) for setting in fields(Settings)}
 OPERATIONS = (HOME / "docs/operations.md").read_text(encoding="utf-8")
 COMPOSE = (HOME / "docker-compose.yml").read_text(encoding="utf-8")
 

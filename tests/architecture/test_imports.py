@@ -79,3 +79,13 @@ def test_only_the_web_modules_of_a_feature_import_the_web_layer():
     services = [one for one in graph.find_descendants("api.features") if not web.search(one)]
     above = ("fastapi", "starlette", "api.web", "api.schemas", "api.pages", "api.routes")
     assert not {one: used for one in services for used in graph.find_upstream_modules(one) if used.startswith(above)}
+
+
+def test_no_module_imports_a_test_file():
+    """Shared fixtures belong in a ``conftest.py``, shared functions and constants in a module of their own."""
+    assert not [
+        source.place(node)
+        for source in sources("tests")
+        for node in source.walk()
+        if isinstance(node, ast.Import | ast.ImportFrom) and re.search(r"\btest_", ast.unparse(node))
+    ]

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.architecture.environment import SETTINGS
 from tests.architecture.source import ROOT
-from tests.architecture.test_compose import SETTINGS
 from tests.support.command_line import parse
 
 DEPLOY = ROOT / "deploy"

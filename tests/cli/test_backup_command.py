@@ -2,8 +2,6 @@
 
 import io
 import os
-import sqlite3
-from contextlib import closing
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -19,6 +17,7 @@ from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_repair_report
 from suyton.process import StateFolder, build_sqlite_url
+from tests.cli.backups import back_up, note, said
 
 pytestmark = pytest.mark.slow
 
@@ -34,24 +33,6 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in DATABASES:
         note(home / name, "before")
     return home
-
-
-def note(database: Path, word: str) -> None:
-    with closing(sqlite3.connect(database)) as connection, connection:
-        connection.execute("CREATE TABLE IF NOT EXISTS said (word)")
-        connection.execute("INSERT INTO said VALUES (?)", [word])
-
-
-def said(database: Path) -> list[str]:
-    with closing(sqlite3.connect(database)) as connection:
-        return [word for (word,) in connection.execute("SELECT word FROM said")]
-
-
-def back_up(home: Path, folder: Path) -> Path:
-    """The first backup in this folder."""
-    assert run(["backup", str(folder), "--var", str(home)]) == 0
-    [taken] = folder.glob("2*")
-    return taken
 
 
 def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):

@@ -10,7 +10,7 @@ from suyton.transparency.configured import read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
 from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, SigningKit
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.history.test_transparency_log import EDITED
+from tests.adapters.persistence.history.audited_data import EDITED
 from tests.factories.databases import LOG_KEYS
 from tests.support.tampering import rehash_audit_log, tamper
 

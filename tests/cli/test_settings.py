@@ -5,12 +5,7 @@ from dataclasses import FrozenInstanceError
 import pytest
 
 from suyton.settings import Settings, SettingsFault
-
-NEEDED = {
-    "SUYTON_DATABASE_URL": "postgresql+psycopg://u@h/suyton",
-    "SUYTON_TEMPORAL_ADDRESS": "temporal:7233",
-    "SUYTON_STORE_DIR": "documents",
-}
+from tests.cli.environment import NEEDED
 
 
 def fault_of(environment: dict[str, str]) -> str:

@@ -15,7 +15,6 @@ Each archive is the embedded service's folder. Never regenerate them.
 import os
 import signal
 import sqlite3
-import tarfile
 import time
 from contextlib import closing
 from datetime import UTC, datetime
@@ -66,14 +65,6 @@ FIRST_BALLOT_CLOSES_AT = datetime(2199, 12, 31, 10, tzinfo=UTC)
 TAKEN_OFF_BALLOT = "2026.noi-chinh.van-phong.provincial_certificate_of_merit"
 
 pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(600)]
-
-
-@pytest.fixture
-def home(archive_name: str, tmp_path: Path) -> Path:
-    with tarfile.open(Path(__file__).with_name(f"{archive_name}.tar.xz")) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the oldest 3.11
-        archive.extractall(tmp_path / "var")
-    return tmp_path / "var"
 
 
 def withdraw_from_council(url: str, archive_name: str) -> None:

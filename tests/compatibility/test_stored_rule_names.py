@@ -9,11 +9,9 @@ from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Attestation, Claim, SubjectRecord
 from suyton.domain.rules.terms import Condition, Ground, Route, SubjectKind
-from tests.adapters.rules.test_own_awards import load_file
 from tests.architecture.source import ROOT
 from tests.compatibility.released_code import FIRST_RELEASE, RELEASES, SECOND_RELEASE
-
-COMMUNE, OLD_NAME, NEW_NAME = "exemplary_commune", "leads_provincial_movement", "notable_in_provincial_movement"
+from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
 
 
 def list_names(pack):
@@ -62,20 +60,6 @@ def judge_movement_condition(packs, **attested):
 )
 def test_a_commune_that_leads_the_movement_has_notable_achievements_in_it(attested, answer):
     assert judge_movement_condition(RulePacks.load(), **attested) is answer
-
-
-def override(tmp_path, name, fact):
-    return load_file(
-        tmp_path,
-        f"""
-        overlay = {{ id = "x", province_id = "x" }}
-        [award.{COMMUNE}.requirement.{name}]
-        measure = "attested"
-        any_of = ["{fact}"]
-        citation = "Quy chế của tỉnh Điều 7"
-        confirmed = false
-        """,
-    )
 
 
 @pytest.mark.parametrize("name", [OLD_NAME, NEW_NAME])

@@ -17,8 +17,8 @@ from suyton.domain.unsent_messages import (
     list_unsent_acts_of_round,
     list_unsent_acts_of_sitting,
 )
+from tests.domain.ballot.counted_cases import ITEM, ROUND, RULES, of_one
 from tests.domain.cases import NOW, award_rule, build_nomination, build_rulebook, decision, sitting
-from tests.domain.test_outcomes import ITEM, ROUND, RULES, of_one
 
 S = NominationStage
 VOTING = replace(ROUND, stage=RoundStage.BALLOTING, slate=(ITEM,), tally=None)

@@ -8,14 +8,13 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.domain.nomination.procedure import CLOSED_STAGES
-from tests.compatibility.test_earlier_folder import home  # noqa: F401 (a fixture)
-from tests.compatibility.test_stored_rule_names import COMMUNE, NEW_NAME, OLD_NAME, override
+from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-def database(home, monkeypatch):  # noqa: F811
+def database(home, monkeypatch):
     (file,) = home.glob("suyton*.db")
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{file}")
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", "bac-kan")

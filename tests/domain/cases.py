@@ -246,3 +246,6 @@ def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") ->
 def subject() -> Subject:
     """The unit's own record."""
     return Subject(UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER])
+
+
+LEADER, DEPUTY = build_actor(Role.BLOC_LEADER), build_actor(Role.BLOC_DEPUTY)

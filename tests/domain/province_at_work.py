@@ -61,7 +61,7 @@ from suyton.domain.round import outcomes as of_round
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import outcomes as of_sitting
 from suyton.domain.sitting import sitting as council
@@ -70,7 +70,21 @@ from suyton.domain.sitting.requests import Cancel, Convene, Postpone, RecordPres
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from tests.domain import cases as samples
-from tests.domain.cases import AGENCY, DAY, HOUR, NOW, build_actor, build_document, build_rulebook
+from tests.domain.cases import (
+    AGENCY,
+    DAY,
+    HOUR,
+    MERIT,
+    NOW,
+    OTHER_UNIT,
+    SOURCE,
+    UNIT,
+    award_rule,
+    build_actor,
+    build_document,
+    build_nomination,
+    build_rulebook,
+)
 from tests.factories.act_samples import build_request
 
 S = NominationStage
@@ -543,3 +557,36 @@ def request_for(act: str, case: Nomination, who: Actor) -> on_case.OnNomination:
 def _uniform_tally(box: Ballot, choice: Choice, papers: int) -> Tally:
     """Return the tally of this many papers that all have the same choice."""
     return tally_ballot(box, [{one.nomination_id: choice for one in box.slate}] * papers)
+
+
+ROUTES = (
+    MERIT_ROUTE,
+    (Station.UNIT_DECISION,),
+    (Station.APPRAISAL, Station.DECISION),
+    (Station.APPRAISAL, Station.STANDING_COMMITTEE, Station.FORWARDING),
+)
+
+
+def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> ProvinceAtWork:
+    """Two units have proposed for one award by one route."""
+    cut_off = CutOff(12, 1, 0, SOURCE) if late else None
+    routes = (Route(CommendationKind.MERIT, route, SOURCE),)
+    rules: Rulebook = replace(
+        build_rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
+    )
+    in_bloc = route[0] is Station.BLOC
+    cases = [
+        replace(
+            build_nomination(),
+            id=f"n-{unit}",
+            unit_id=unit,
+            award_id=MERIT,
+            route=route,
+            round_id=build_nomination().round_id if in_bloc else "",
+        )
+        for unit in (UNIT, OTHER_UNIT)
+    ]
+    province = ProvinceAtWork({one.id: one for one in cases}, rules)
+    for one in cases:
+        province.on(one.id, on_case.Propose(build_actor(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
+    return province

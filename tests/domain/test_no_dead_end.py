@@ -16,58 +16,21 @@ from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
+from suyton.domain.rules.terms import Silence, Station
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside
 from tests.domain.cases import (
-    MERIT,
     OTHER_UNIT,
-    SOURCE,
     UNIT,
-    award_rule,
     build_actor,
-    build_nomination,
-    build_rulebook,
 )
-from tests.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
+from tests.domain.province_at_work import ROUTES, SECRETARY, ProvinceAtWork, begun, request_for
 
-ROUTES = (
-    MERIT_ROUTE,
-    (Station.UNIT_DECISION,),
-    (Station.APPRAISAL, Station.DECISION),
-    (Station.APPRAISAL, Station.STANDING_COMMITTEE, Station.FORWARDING),
-)
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
 TASKS_AT_MOST = 60
 ON_A_DRAFT = ("leave_out", "send_back", "sign", "number", "release_number", "issue", "print_draft", "enter_sheet")
 ON_AN_ISSUED_DECISION = ("request_annulment", "decline_annulment", "annul", "publish", "unpublish")
-
-
-def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> ProvinceAtWork:
-    """Two units have proposed for one award by one route."""
-    cut_off = CutOff(12, 1, 0, SOURCE) if late else None
-    routes = (Route(CommendationKind.MERIT, route, SOURCE),)
-    rules: Rulebook = replace(
-        build_rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
-    )
-    in_bloc = route[0] is Station.BLOC
-    cases = [
-        replace(
-            build_nomination(),
-            id=f"n-{unit}",
-            unit_id=unit,
-            award_id=MERIT,
-            route=route,
-            round_id=build_nomination().round_id if in_bloc else "",
-        )
-        for unit in (UNIT, OTHER_UNIT)
-    ]
-    province = ProvinceAtWork({one.id: one for one in cases}, rules)
-    for one in cases:
-        province.on(one.id, on_case.Propose(build_actor(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
-    return province
 
 
 def comes_to_an_end(province: ProvinceAtWork) -> None:

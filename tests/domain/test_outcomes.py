@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
@@ -21,35 +21,22 @@ from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording
+from tests.domain.ballot.counted_cases import ITEM, LISTED, ROUND, RULES, SITTING, S, of_one
 from tests.domain.cases import (
     NOW,
-    award_rule,
     build_act,
     build_nomination,
-    build_round,
-    build_rulebook,
     decision,
     sitting,
 )
 
-ROUND = build_round(RoundStage.COUNTED)
-SITTING = sitting(SittingStage.CONCLUDED)
-RULES = build_rulebook(award_rule())
 WORDING = Wording.load()
-S = NominationStage
-LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
-ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 
 
 def apply_only_signal(case: Nomination, signals: Iterable[AddressedAct]) -> Step[Nomination]:
     """Apply the single signal to the case, and return the result."""
     ((_, done),) = signals
     return record_act_from_other_case(case, done, build_act(SYSTEM_ACTOR, done.reason), RULES)
-
-
-def of_one(result: LineResult) -> Tally:
-    line = TallyLine(build_nomination().id, "A", build_nomination().award_id, 2, 1, 0, 2, result)
-    return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))
 
 
 def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage) -> None:

@@ -15,7 +15,7 @@ from suyton.domain.sitting.state import build_role_scopes
 from suyton.domain.units import blocs, changes
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory, derive_merged_unit_roles
 from suyton.domain.units.parents import derive_child_unit_roles
-from tests.domain.ballot.test_paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
+from tests.domain.ballot.paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
 from tests.domain.cases import (
     BODY,
     DAY,

@@ -1,4 +1,4 @@
-"""The pages over a populated database, without Temporal, which reading does not need."""
+"""The pages over a populated database. Only ``live_site`` runs Temporal, which reading does not need."""
 
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
@@ -9,6 +9,8 @@ from fastapi import FastAPI
 
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import served
+from tests.fixtures.service import run_service
+from tests.fixtures.temporal import running_dev_server
 from tests.pages.filling import copy_province, create_populated_province
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, visit
@@ -69,3 +71,12 @@ async def clerk(app: FastAPI, recorded: RecordedActs) -> AsyncIterator[httpx.Asy
     """Return a browser for the same pages, whose acts are recorded and not executed."""
     async with visit(with_recorded_acts(app, recorded)) as client:
         yield client
+
+
+@pytest.fixture(scope="module")
+async def live_site(tmp_path_factory):
+    async with (
+        running_dev_server() as temporal,
+        run_service(temporal.client, tmp_path_factory.mktemp("roles")) as service,
+    ):
+        yield service

@@ -4,81 +4,36 @@ Each person starts on their home page and follows its main button or first task.
 """
 
 import asyncio
-import re
 from contextlib import asynccontextmanager
 from datetime import datetime, timedelta
 
 import pytest
-from axe_playwright_python.base import AXE_SCRIPT
 from playwright.async_api import expect
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
 from tests.fixtures.browser import window
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import pdf
+from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, calling
 from tests.pages.signing_in import enter
-from tests.pages.test_accessibility import VIOLATIONS
-from tests.pages.test_main_tasks import YEAR, calling
 from tests.support.not_run import needs_chromium
-from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium, pytest.mark.timeout(300)]
 
-UNIT = "so-y-te"
 VOTER, *OTHER_VOTERS = (f"uy-vien-{number:02}" for number in range(1, 16))
-MAIN_BUTTON = "main :is(a.button, button).main:visible"
-
-
-@pytest.fixture(scope="module")
-async def site(tmp_path_factory):
-    async with (
-        running_dev_server() as temporal,
-        run_service(temporal.client, tmp_path_factory.mktemp("roles")) as service,
-    ):
-        yield service
-
-
-class Person:
-    def __init__(self, page):
-        self.page = page
-
-    async def check_page(self):
-        await self.page.evaluate(AXE_SCRIPT)
-        assert await self.page.evaluate(VIOLATIONS, {}) == [], self.page.url
-        assert await self.page.evaluate("document.documentElement.scrollWidth <= innerWidth"), self.page.url
-
-    async def click(self, selector=MAIN_BUTTON):
-        """Check the page, then click on something that leads to another."""
-        await self.check_page()
-        async with self.page.expect_event("load"):  # an autosave changes the URL too
-            await self.page.locator(selector).first.click()
-        assert await self.page.locator(".note.refused").all_inner_texts() == []
-
-    async def fill(self, **fields):
-        for name, value in fields.items():
-            await self.page.locator(f'main [name="{name}"]:visible').fill(value)
-
-    async def confirm_with_pin(self):
-        await self.click()
-        await self.fill(secret=SECRET)
-        await self.click("button[value=this]")
-        done = re.compile("^(Đã ký|Signed)$|^Đã ban hành \\d|is issued$")
-        await expect(self.page.locator("main h1")).to_have_text(done, timeout=30_000)
 
 
 @pytest.mark.parametrize(
     ("width", "language", "name"),
     [(360, "vi", "Lò Thị An"), (360, "en", "Lò Văn Bình"), (1366, "vi", "Lò Thị Cúc"), (1366, "en", "Lò Văn Dũng")],
 )
-async def test_every_role_does_its_main_task(browser, site, width, language, name):
+async def test_every_role_does_its_main_task(browser, live_site, width, language, name):
     @asynccontextmanager
     async def signed_in(login):
-        async with window(browser, site.base_url, width=width, height=768, script=True) as page:
-            await page.context.add_cookies([{"name": "language", "value": language, "url": site.base_url}])
+        async with window(browser, live_site.base_url, width=width, height=768, script=True) as page:
+            await page.context.add_cookies([{"name": "language", "value": language, "url": live_site.base_url}])
             await enter(page, login)
             await expect(page.locator("html")).to_have_attribute("lang", language)
             person = Person(page)
@@ -99,16 +54,16 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
         for box in await secretary.page.locator('[name="present"]').all():
             await box.check()
         await secretary.click("#record_presence button.main")
-    sitting = site.database.records.get_sitting(site.database.records.get_nomination(case).sitting_id)
+    sitting = live_site.database.records.get_sitting(live_site.database.records.get_nomination(case).sitting_id)
     for login in OTHER_VOTERS:
-        async with calling(site, login) as member:
+        async with calling(live_site, login) as member:
             assert (await member.act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})).is_success
     async with signed_in(VOTER) as member:
         await member.click()
         await member.page.locator('.pick [value="yes"]').check()
         await member.page.locator(MAIN_BUTTON).click()
         await member.click("main button.sent")
-    await wait_for_stage(site, case, NominationStage.AWAITING_DECISION)
+    await wait_for_stage(live_site, case, NominationStage.AWAITING_DECISION)
     async with signed_in("so-noi-vu") as drafter:
         await drafter.click('main tbody a[href="/decisions/new"]')
         await drafter.page.select_option("[name=signer_id]", "pho-chu-tich")
@@ -117,11 +72,11 @@ async def test_every_role_does_its_main_task(browser, site, width, language, nam
     for login in ("pho-chu-tich", "van-thu"):
         async with signed_in(login) as person:
             await person.confirm_with_pin()
-    await wait_for_stage(site, case, NominationStage.AWARDED)
+    await wait_for_stage(live_site, case, NominationStage.AWARDED)
     async with signed_in("kiem-toan") as auditor:
         await auditor.fill(q={"vi": "Ai bỏ phiếu cho {}?", "en": "Who voted for {}?"}[language].format(name))
         await auditor.click()
-        for fact in ("15/15", "Vi Thị Hoài An", site.database.records.get_nomination(case).decision_number):
+        for fact in ("15/15", "Vi Thị Hoài An", live_site.database.records.get_nomination(case).decision_number):
             await expect(auditor.page.locator(".facts.summary")).to_contain_text(fact)
 
 
@@ -153,5 +108,5 @@ async def choose_time_later_today():
     return datetime.now(HANOI) + ahead
 
 
-async def wait_for_stage(site, case, stage):
-    await wait_until(lambda: site.database.records.get_nomination(case).stage is stage)
+async def wait_for_stage(live_site, case, stage):
+    await wait_until(lambda: live_site.database.records.get_nomination(case).stage is stage)

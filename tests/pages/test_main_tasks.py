@@ -5,7 +5,6 @@ Typing and choosing a file do not count as clicks. Most tasks are done without J
 
 import asyncio
 from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager
 from datetime import datetime
 
 import httpx
@@ -15,17 +14,17 @@ from playwright.async_api import Locator
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import MERIT, ApiClient, Json, format_days_ahead, make_unique_key, sign_in_client
+from tests.api.callers import MERIT, Json, format_days_ahead, make_unique_key
 from tests.api.nominations.stages import create_nomination_at
 from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import Hand, open_browser_as, pdf
+from tests.pages.live_service import YEAR, calling
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET
 
 pytestmark = [needs_chromium, pytest.mark.timeout(300)]
 
-YEAR = datetime.now(HANOI).year
 ROUND = "2022.kinh-te"
 LEADER, CHECKER, SCORED, PROPOSER = ("so-tai-chinh", "so-cong-thuong", "so-nong-nghiep", "so-xay-dung")
 
@@ -66,12 +65,6 @@ async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Servic
         opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": format_days_ahead(9)}
         await done(service, LEADER, "/rounds", opened)
         yield service
-
-
-@asynccontextmanager
-async def calling(site: Service, login: str) -> AsyncIterator[ApiClient]:
-    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
-        yield await sign_in_client(caller, login)
 
 
 async def done(site: Service, login: str, path: str, body: Json) -> str:

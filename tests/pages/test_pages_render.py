@@ -7,26 +7,11 @@ import pytest
 
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
+from tests.pages.page_checks import LOGINS, check_page_is_whole
 from tests.pages.page_reading import PageRead, read_page
 from tests.pages.signing_in import open_as, sign_in
 
 STARTS = ("/tasks", "/nominations", "/blocs", "/sittings", "/decisions", "/history", "/notices")
-LOGINS = (
-    "ban-dan-toc",
-    "truong-khoi",
-    "pho-khoi",
-    "so-cong-thuong",
-    "so-noi-vu",
-    "thu-ky",
-    "uy-vien-02",
-    "uy-vien-14",
-    "chu-tich",
-    "pho-chu-tich",
-    "kiem-toan",
-    "van-thu",
-    "quan-tri",
-    "y-kien-bao-hiem",
-)
 IN_ENGLISH = ("ban-dan-toc", "truong-khoi", "so-noi-vu", "thu-ky", "pho-chu-tich")
 """Together they are led to every kind of page; the others meet the same in fewer."""
 WALKS = [*(("vi", login) for login in LOGINS), *(("en", login) for login in IN_ENGLISH)]
@@ -36,11 +21,6 @@ READ_ALONE = re.compile(r"^/nominations/[^/?]+(?=/(?:history|eligibility|scores|
 """What a nomination tells beside its first page, which has all acts: it differs by sight alone."""
 EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
 """One of each sight reads those of every case; the others read each once."""
-UNFILLED = re.compile(r"\{[a-z_]+\}")
-CODE = re.compile(r"(?<![\w./-])(?!whpk_|whsec_)[a-z]+_[a-z_]+(?![\w./])")
-"""A word of the program's own, where people should read one of theirs; a receiver's key is none."""
-FOR_AUTHORS = "/drafts/fields"
-"""What an author of templates writes there is code."""
 
 
 def test_the_walk_goes_with_every_role_there_is():
@@ -103,24 +83,6 @@ def sort_of(url: str, *, distinguish_cases: bool) -> str:
     if not distinguish_cases:
         url = READ_ALONE.sub("/nominations/*", url)
     return re.sub(r"=[^&]*", "", url)
-
-
-WITHOUT_KEY = {"/language", "/sign-in", "/sign-out", "/verify"}
-
-
-def check_page_is_whole(page: PageRead, url: str) -> None:
-    assert page.title.removesuffix("– Suy Tôn").strip(), f"{url} has no title"
-    assert len(page.headings) == 1, f"{url} has headings {page.headings}"
-    assert page.headings[0].strip(), f"{url} has an empty heading"
-    doubled = {one for one in page.ids if page.ids.count(one) > 1}
-    assert not doubled, f"{url} uses ids twice: {doubled}"
-    assert not page.unlabelled, f"{url} has fields without a name: {page.unlabelled}"
-    assert not UNFILLED.search(page.text), f"{url}: {UNFILLED.findall(page.text)}"
-    assert url == FOR_AUTHORS or not CODE.search(page.text), f"{url}: {CODE.findall(page.text)}"
-    for form in page.forms:
-        if form.method == "post" and form.action not in WITHOUT_KEY:
-            assert form.value("csrf"), f"{url}: {form.action} lacks its token"
-            assert len(form.value("key")) == 32, f"{url}: {form.action} lacks its key"
 
 
 async def test_what_is_hidden_is_answered_as_if_it_did_not_exist(visitor):

@@ -13,8 +13,8 @@ from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timelin
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
+from tests.adapters.documents.pdf_text import by_pypdf, squeezed
 from tests.adapters.documents.samples import render_paper
-from tests.adapters.documents.test_papers_look import by_pypdf, squeezed
 from tests.papers.earlier import AWARDS
 from tests.papers.earlier_states import AT, ROUND, SITTING
 from tests.papers.samples import OFFICE

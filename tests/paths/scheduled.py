@@ -13,7 +13,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailPreferences
 from suyton.domain.features.webhooks.model import EndSubscription, Subscribe
-from tests.adapters.persistence.organisation.test_own_rules import DAY, PROVINCE, set_by
+from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, set_by
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR

@@ -6,8 +6,7 @@ from datetime import datetime
 from pathlib import Path
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import KINDS, format_days_ahead, sign_in_client
-from tests.api.decisions.test_wages import do_with_retries
+from tests.api.callers import KINDS, do_with_retries, format_days_ahead, sign_in_client
 from tests.pages.files import text_of
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 

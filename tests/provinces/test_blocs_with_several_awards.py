@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.api.callers import MERIT, format_days_ahead
-from tests.api.decisions.test_wages import do_with_retries
+from tests.api.callers import MERIT, do_with_retries, format_days_ahead
 from tests.factories.blanks import FLAG
 from tests.fixtures.province import province_file
 from tests.pages.signing_in import open_as

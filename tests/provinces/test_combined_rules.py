@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.api.callers import format_days_ahead
-from tests.api.decisions.test_wages import do_with_retries
+from tests.api.callers import do_with_retries, format_days_ahead
 from tests.fixtures.province import province_file
 from tests.pages.files import text_of
 from tests.pages.signing_in import open_as

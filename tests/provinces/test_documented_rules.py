@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 from suyton.domain.rules.terms import CommendationKind, UnitKind
-from tests.adapters.rules.test_own_awards import load_file
+from tests.adapters.rules.own_awards import load_file
 
 
 def test_the_examples_load_and_mean_what_the_page_says(tmp_path):

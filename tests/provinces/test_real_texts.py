@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from tests.api.callers import KINDS, MERIT, read_problem
-from tests.pages.features.history_import.test_history_import import paste
+from tests.pages.features.history_import.importing import paste
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.provinces.province import PASSING, YEAR, get_id

@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.api.callers import KINDS, MERIT, format_days_ahead, read_problem
-from tests.api.decisions.test_wages import do_with_retries
+from tests.api.callers import KINDS, MERIT, do_with_retries, format_days_ahead, read_problem
 from tests.pages.signing_in import open_as
 from tests.provinces.province import YEAR, get_id
 from tests.support.papers.plain_papers import SECRET

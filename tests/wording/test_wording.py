@@ -21,7 +21,7 @@ from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.locale_formats import format_time_with_weekday
 from suyton.wording.wording import read_message_files
 from tests.domain.case_types import CASE_TYPES
-from tests.fixtures.province import load_rule_packs
+from tests.wording.awards import AWARDS
 
 ROOT = Path(__file__).parent.parent.parent
 WORDING = Wording.load()
@@ -88,9 +88,6 @@ def test_every_act_role_choice_and_result_has_a_name(language):
 def test_every_act_in_the_audit_log_has_a_name(language):
     tags = {kind for kinds in EVENT_TYPES.values() for kind in kinds}
     assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
-
-
-AWARDS = [award for pack in load_rule_packs().packs() for award in pack.awards]
 
 
 def conditions(award: AwardRule) -> list[Condition]:

@@ -1,8 +1,23 @@
-"""The office that most tests of workflows need."""
+"""The office that most tests of workflows need, and one that signs with real keys."""
+
+from collections.abc import AsyncIterator
+from pathlib import Path
 
 import pytest
+from temporalio.testing import WorkflowEnvironment
 
+from api.services.acts.signing import SigningActs
+from api.services.temporal.sender import ActSender
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.documents.signing.certificates import read_x509_certificate
+from suyton.adapters.persistence.database import Database
+from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
+from suyton.domain.decision.certificates import BoundCertificate
+from suyton.settings import Settings
 from tests.fixtures.offices import run_office
+from tests.support.people import ADMINISTRATOR, LONG_AGO
+from tests.workflows.signing import CHAIRMAN, SEAL_OF, SIGNER, SigningOffice, submit_for_signature
 
 
 @pytest.fixture
@@ -10,3 +25,37 @@ async def office(dev_server, sqlite_database):
     """Run an office and its worker on the dev server, over SQLite."""
     async with run_office(dev_server, sqlite_database) as office:
         yield office
+
+
+@pytest.fixture
+async def signing_office(
+    dev_server: WorkflowEnvironment, sqlite_database: Database, tmp_path: Path
+) -> AsyncIterator[SigningOffice]:
+    keys, trust = tmp_path / "keys", tmp_path / "trust"
+    create_demo_keys_and_ca(keys, trust, {SIGNER: "Lê Thị Hạnh", CHAIRMAN: "Đỗ", SEAL_OF: "UBND tỉnh"})
+    settings = Settings(
+        database_url="sqlite://",
+        temporal_address="x:1",
+        store_dir=tmp_path / "store",
+        signing_keys_dir=keys,
+        trust_dir=trust,
+        public_url="https://thidua.example.vn",
+    )
+    paperwork = build_decision_pdf_adapters(settings, build_document_store(settings))
+    async with run_office(dev_server, sqlite_database, paperwork=paperwork) as office:
+        for holder in (SIGNER, CHAIRMAN, SEAL_OF):
+            found = read_x509_certificate(build_certificate_path(keys, holder))
+            bound = BoundCertificate(holder, "bac-kan", found, LONG_AGO)
+            sqlite_database.certificates.bind(bound, ADMINISTRATOR, f"real:{holder}", LONG_AGO)
+        sender = ActSender(office.client, sqlite_database, office.repairs)
+        signing = SigningActs(
+            sender,
+            paperwork,
+            sqlite_database.certificates,
+            sqlite_database.read_papers,
+            lambda _: office.rulebook.base_wages,
+            sqlite_database.laid_drafts.get_signing_options,
+            sqlite_database.final_checks.check_next_step,
+        )
+        decision = await submit_for_signature(office)
+        yield SigningOffice(office, sqlite_database, paperwork, signing, trust, decision)

@@ -4,35 +4,16 @@ import asyncio
 from datetime import timedelta
 
 import pytest
-from temporalio.service import RPCError
 
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
+from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import UNITS
-from tests.support.office import Office
 from tests.support.waiting import wait_until
-from workflows.base.ids import build_update_id
+from tests.workflows.office_steps import withdraw
 
 pytestmark = pytest.mark.slow
-
-
-async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:
-    """Withdraw as the API does it, or say by which refusal it could not be."""
-    unit = office.get_nomination(nomination).unit_id
-    chain, done_as = f"nomination:{nomination}", build_update_id(unit, key)
-    refused = ""
-    while office.database.records.find_act_receipt(chain, done_as) is None:
-        if refused:
-            return refused
-        try:
-            await office.withdraw(nomination, key=key)
-        except DomainError as refusal:
-            refused = refusal.code
-        except RPCError:  # the engine lost the task in a collision: the same act is sent again
-            await asyncio.sleep(0.02)
-    return "withdrawn"
 
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.02, 0.04])

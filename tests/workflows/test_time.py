@@ -1,6 +1,5 @@
 """Months pass: reminders come once, nothing is approved by silence, long cases continue as new."""
 
-from collections import Counter
 from datetime import timedelta
 
 import pytest
@@ -12,14 +11,9 @@ from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, 
 from suyton.domain.round.requests import ExtendBallot
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST, UNITS
-from tests.support.office import Office
 from tests.support.people import person
+from tests.workflows.office_steps import count_notices
 from workflows.base import ids
-
-
-async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[str]:
-    """Count each kind of notice that was sent to the holders of a role."""
-    return await office.count_notices(person("reader", (role, scope_id)))
 
 
 @pytest.mark.slow

@@ -20,3 +20,6 @@ def sample_pdf(name: str) -> bytes:
     """Render the sample with this reference image name, once."""
     kind, content = (DRAWN | EARLIER)[name]
     return render_paper(content, kind).pdf
+
+
+AS_MARKUP = '#let x = 1 *đậm* _nghiêng_ $a^2$ \\ @nhãn "ngoặc" <label> // hết -- ~ = tựa'

@@ -2,10 +2,9 @@
 
 import pytest
 
+from tests.adapters.documents.pdf_text import by_pypdf, each_reader, squeezed
 from tests.adapters.documents.pictures import assert_matches_reference
-from tests.adapters.documents.samples import render_paper, sample_pdf
-from tests.adapters.documents.test_papers_look import by_pypdf, each_reader, squeezed
-from tests.adapters.documents.test_rendering import AS_MARKUP
+from tests.adapters.documents.samples import AS_MARKUP, render_paper, sample_pdf
 from tests.papers.earlier import EARLIER
 
 pytestmark = pytest.mark.slow

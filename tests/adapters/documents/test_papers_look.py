@@ -1,7 +1,6 @@
 """Every paper matches its reference images, and its text can be extracted."""
 
 import io
-import subprocess
 import unicodedata
 from dataclasses import replace
 
@@ -15,11 +14,11 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.merit import MAX_MERIT_LENGTH
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.merits import format_merit_citation
+from tests.adapters.documents.pdf_text import by_pypdf, each_reader, squeezed
 from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.decision_contents import DRAWN, NOT_AWARDED
 from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, paper_content
-from tests.support.not_run import needs_pdfsig
 
 pytestmark = pytest.mark.slow
 
@@ -29,24 +28,6 @@ SYLLABLES = (
 )
 SYLLABLE = st.sampled_from(SYLLABLES.split())
 NAMES = st.lists(SYLLABLE, min_size=2, max_size=5).map(" ".join)
-
-
-def squeezed(text: str) -> str:
-    """Without what depends on where a line breaks."""
-    return "".join(text.split())
-
-
-def by_pypdf(pdf: bytes) -> str:
-    return squeezed("".join(page.extract_text() for page in pypdf.PdfReader(io.BytesIO(pdf)).pages))
-
-
-def by_poppler(pdf: bytes) -> str:
-    read = subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True)
-    return squeezed(read.stdout.decode())
-
-
-each_reader = pytest.mark.parametrize("read", [by_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)])
-"""pdftotext comes with pdfsig."""
 
 
 @pytest.mark.parametrize("name", DRAWN)

@@ -12,12 +12,11 @@ from suyton.adapters.documents.rendering import RenderedPdf, TypstRenderer
 from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import SignUnprintable, TemplateFailed
-from tests.adapters.documents.samples import render_paper
+from tests.adapters.documents.samples import AS_MARKUP, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
 from tests.papers.samples import AT, GRANT, long_grant, paper_content
 
 DECISION = paper_content(GRANT)
-AS_MARKUP = '#let x = 1 *đậm* _nghiêng_ $a^2$ \\ @nhãn "ngoặc" <label> // hết -- ~ = tựa'
 
 
 def text_of(rendered: RenderedPdf) -> str:

@@ -15,7 +15,7 @@ from suyton.adapters.payloads.keys import (
     read_payload_keys,
 )
 from suyton.settings import Settings
-from tests.cli.test_settings import NEEDED
+from tests.cli.environment import NEEDED
 
 
 @pytest.fixture

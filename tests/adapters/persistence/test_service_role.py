@@ -12,7 +12,7 @@ from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.cli.backup import Stores, create_backup
 from suyton.cli.restore import restore_backup
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.history.test_tamper_detection import fill, found
+from tests.adapters.persistence.history.audited_data import fill, found
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql

@@ -8,20 +8,11 @@ from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.domain.errors import RuleConflict
 from suyton.domain.rules.own import OwnRule, OwnRules
 from suyton.domain.rules.terms import Citation
-from tests.adapters.rules.test_own_awards import load_file
+from tests.adapters.rules.own_awards import allow, load_rules
 from tests.factories.blanks import FLAG, MERIT
 
 TODAY = date(2026, 12, 1)
 FIGHTER = "provincial_emulation_fighter"
-
-
-def load_rules(tmp_path, award_id, *rules):
-    lines = (f'{rule[:-1]}, citation = "Điều 1", confirmed = false }}' for rule in rules)
-    return load_file(tmp_path, "\n".join(('[overlay]\nid = "x"\nprovince_id = "x"', f"[award.{award_id}]", *lines)))
-
-
-def allow(terms, name="x"):
-    return f'allowance.{name} = {{ if_exceeded = "refuse", {terms}}}'
 
 
 CHOOSE_ONE = ('bloc_ballot.form = { value = "choose"}', "bloc_ballot.choose_at_most = { value = 1}")

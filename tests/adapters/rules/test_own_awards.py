@@ -5,7 +5,6 @@ from datetime import date, timedelta
 
 import pytest
 
-from suyton.adapters.rules import RulePacks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
 from suyton.domain.consistency.people import verify_awarded_once
@@ -14,30 +13,13 @@ from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, SubjectRecord
-from suyton.domain.rules.own import AwardAdviser, OwnAward, OwnRule, OwnRules
-from suyton.domain.rules.terms import AwardCategory, Citation, CommendationKind, SubjectKind
+from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from tests.adapters.rules.own_awards import CITED, CITIZEN, SOURCE, load_file
 from tests.domain import cases
 from tests.fixtures.province import load_rule_packs
 
 TODAY, PERSON = date(2026, 12, 1), SubjectKind.INDIVIDUAL
-SOURCE = Citation("Quyết định 71/2026/QĐ-UBND Điều 3", confirmed=True)
-CITIZEN = OwnAward(
-    id="own_citizen",
-    name_vi="Công dân danh dự",
-    name_en="Honorary citizen",
-    category=AwardCategory.TITLE,
-    subjects=("individual",),
-    kinds=("merit",),
-    begins_in_bloc=False,
-    advised_by=AwardAdviser.COUNCIL,
-    conditions=("foreigner", "never_held", "not_posthumous", "never_disciplined"),
-    standards=(),
-    dossier=("submission_letter",),
-    prize_multiple="",
-    prize_vnd="20.000.500",
-    citation=SOURCE,
-)
-CITED = 'citation = "Quyết định 71/2026/QĐ-UBND Điều 3", confirmed = false'
 FILE = f"""
 overlay = {{ id = "own", province_id = "own" }}
 [award.commemorative_medal]
@@ -54,11 +36,6 @@ route.merit = {{ stations = ["appraisal", "council", "decision"], {CITED} }}
 requirement.once = {{ measure = "never_held", {CITED} }}
 prize.individual = {{ vnd = 5000000, {CITED} }}
 """
-
-
-def load_file(tmp_path, text):
-    (file := tmp_path / "own.toml").write_text(text, "utf-8")
-    return RulePacks.load(overlay=str(file))
 
 
 def apply(own):

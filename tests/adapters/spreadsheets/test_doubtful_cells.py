@@ -5,7 +5,7 @@ import pytest
 from api.features.list_import.import_steps import format_grouped_cell_errors
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from tests.adapters.spreadsheets.test_first_guesses import CONTEXT, MERIT, build, pick, read
+from tests.adapters.spreadsheets.list_reading import CONTEXT, MERIT, build, pick, read
 
 
 def list_open_questions(filled):

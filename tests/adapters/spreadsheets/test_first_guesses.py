@@ -1,75 +1,13 @@
 """Lists as offices write them are read correctly without any correction."""
 
-from datetime import date
-from io import BytesIO
-from types import SimpleNamespace
-
 import pytest
 from openpyxl.styles import Font
 
-from api.features.list_import.people_columns import build_staff_spreadsheet_format
-from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
-from api.features.list_import.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
-from suyton.domain.authority import Role
-from suyton.domain.person import Office
-from suyton.domain.rules.terms import CommendationKind
-from suyton.wording import Wording
-from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
-from tests.wording.test_wording import AWARDS
+from tests.adapters.spreadsheets.list_reading import MERIT, build, pick, read
 
-RULES = {award.id: award for award in AWARDS}
-WORDING = Wording.load().copy_with_extra_terms({"vi": {f"award.{id_}": RULES[id_].name_vi for id_ in RULES}})
-NAMES = {"y-te": "Sở Y tế", "tinh": "Tỉnh Sơn Hà"}
-CONTEXT = SimpleNamespace(
-    wording=WORDING,
-    languages=["vi"],
-    today=date(2026, 12, 1),
-    say=lambda key: WORDING.format_message("vi", key),
-    get_staff_user_province_id=lambda: "tinh",
-    name_lookup=SimpleNamespace(
-        provinces_by_id={"tinh": SimpleNamespace(name=NAMES["tinh"])},
-        get_unit_name=NAMES.get,
-        get_unit_short_name=NAMES.get,
-        get_role_scope_name=lambda _, scope: NAMES[scope],
-        list_active_units=lambda _: ["y-te"],
-        list_assignable_roles=lambda _: [
-            Office(Role.UNIT_OFFICER, "y-te"),
-            Office(Role.RECORDS_CLERK, "tinh"),
-            Office(Role.COUNCIL_MEMBER, "tinh"),
-        ],
-    ),
-)
-FORMATS = {
-    "proposals": lambda mapping: build_proposal_spreadsheet_format(
-        CONTEXT, "y-te", RULES, CommendationKind.MERIT, mapping
-    ),
-    "people": lambda mapping: build_staff_spreadsheet_format(CONTEXT, mapping),
-    "units": lambda mapping: build_unit_spreadsheet_format(CONTEXT, mapping),
-}
 WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
-MERIT = "provincial_certificate_of_merit"
-
-
-def build(text, *merged):
-    """Build a workbook from lines whose cells are separated by `|`."""
-    lines = text.strip("\n").split("\n")
-    book = build_workbook(*([cell.strip() or None for cell in line.split("|")] for line in lines))
-    for area in merged:
-        book.active.merge_cells(area)
-    return book
-
-
-def read(kind, book, mapping=None, saved=None):
-    mapping = mapping or ListMapping()
-    return read_spreadsheet_list(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
-
-
-def pick(filled, fields):
-    assert [fault for row in filled.rows for fault in row.faults] == []
-    return ["|".join(row.values[name] for name in fields.split()) for row in filled.rows]
 
 
 @pytest.mark.parametrize(

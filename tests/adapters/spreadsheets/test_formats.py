@@ -1,8 +1,6 @@
 """Each file format is read into the cells that its program shows."""
 
-import struct
 from io import BytesIO
-from pathlib import Path
 
 import docx
 import pytest
@@ -12,6 +10,7 @@ from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.workbook import read_worksheets
+from tests.adapters.spreadsheets.edited_files import SHEET, XLS, build_xlsx_row, edit_xlsx, save_document, set_xls_flags
 from tests.adapters.spreadsheets.file_builders import (
     build_ods,
     build_ods_row,
@@ -21,8 +20,6 @@ from tests.adapters.spreadsheets.file_builders import (
     unzip_parts,
     zip_parts,
 )
-
-XLS = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
 
 
 def read(content):
@@ -78,18 +75,6 @@ def test_ods_marks_hidden_sheets_and_hidden_or_struck_rows():
     assert (shown.hidden_rows, list_struck_rows(shown)) == ({2}, [3, 4])
 
 
-def set_xls_flags(flags):
-    """Set bits in the XLS file. ``flags`` maps a record type to a byte's offset and its bits."""
-    data = bytearray(XLS)
-    at = data.index(b"\x09\x08\x10\x00")  # the workbook's first record
-    while (header := struct.unpack_from("<HH", data, at))[0]:
-        if header[0] in flags:
-            offset, bits = flags[header[0]]
-            data[at + 4 + offset] |= bits
-        at += 4 + header[1]
-    return bytes(data)
-
-
 def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
     sheet, row, font = 0x85, 0x208, 0x31
     [plain] = read(XLS)
@@ -97,20 +82,6 @@ def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
     assert (plain.is_hidden, plain.hidden_rows, list_struck_rows(plain)) == (False, set(), [])
     assert marked.is_hidden
     assert sorted(marked.hidden_rows) == list_struck_rows(marked) == [1, 2, 3, 4]
-
-
-SHEET = "xl/worksheets/sheet1.xml"
-
-
-def edit_xlsx(content, part, old, new):
-    parts = unzip_parts(content)
-    assert old in parts[part]
-    return zip_parts(parts | {part: parts[part].replace(old, new)})
-
-
-def build_xlsx_row(cells):
-    row = f"<sheetData><row>{cells}</row>".encode()
-    return edit_xlsx(build_xlsx(), SHEET, b"<sheetData>", row)
 
 
 def test_a_formula_that_gives_empty_text_is_an_empty_cell():
@@ -163,12 +134,6 @@ def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
 def test_an_ods_cell_is_read_as_it_is_shown(text, cell, shown):
     [page] = read(build_ods(build_ods_row(text, cell=cell)))
     assert (page.rows[1][1].text, page.rows[1][1].fault) == shown
-
-
-def save_document(document):
-    out = BytesIO()
-    document.save(out)
-    return out.getvalue()
 
 
 def test_each_table_of_a_word_file_is_a_worksheet():

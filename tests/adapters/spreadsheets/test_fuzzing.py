@@ -18,9 +18,9 @@ from suyton.adapters.spreadsheets.displayed_values import format_excel_number_or
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font
 from suyton.adapters.spreadsheets.list_format import ListFormat
+from tests.adapters.spreadsheets.edited_files import build_xlsx_row
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
-from tests.adapters.spreadsheets.test_formats import build_xlsx_row
-from tests.adapters.spreadsheets.test_lists_of_offices import PEOPLE
+from tests.adapters.spreadsheets.office_lists import PEOPLE
 
 EXAMPLES = int(os.environ.get("FUZZ_EXAMPLES", "0"))
 fuzz = settings(max_examples=EXAMPLES or 25, derandomize=not EXAMPLES, deadline=None, database=None)

@@ -1,7 +1,6 @@
 """Lists as offices keep them, in whatever form and format, are read as people see them."""
 
 import zipfile
-from collections.abc import Callable
 from datetime import date
 from io import BytesIO
 from pathlib import Path
@@ -14,38 +13,10 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListFormat
+from tests.adapters.spreadsheets.office_lists import PEOPLE, table, written
 
-PEOPLE = [
-    Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
-    Column(
-        "award",
-        "Hình thức khen thưởng",
-        choices={
-            "Lao động tiên tiến": "advanced_worker",
-            "Chiến sĩ thi đua cơ sở": "grassroots_emulation_fighter",
-            "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh": "provincial_certificate_of_merit",
-        },
-        is_needed=True,
-    ),
-    Column("deed", "Thành tích"),
-]
 UNITS = [Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
 HEADS = ["TT", "Họ và tên", "Hình thức khen thưởng (đề nghị)", "Thành tích", "Ghi chú"]
-
-
-def written(fill: Callable[[Workbook], object]) -> bytes:
-    book, out = Workbook(), BytesIO()
-    fill(book)
-    book.save(out)
-    return out.getvalue()
-
-
-def table(*rows: list[object]) -> bytes:
-    def fill(book: Workbook) -> None:
-        for row in rows:
-            book.worksheets[0].append(row)
-
-    return written(fill)
 
 
 def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:

@@ -8,6 +8,7 @@ import httpx
 import pytest
 
 from suyton.adapters.persistence.accounts.credentials import Credentials
+from tests.api.accounts.remote_clients import someone_at
 from tests.api.callers import API, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.province import PASSWORD
 
@@ -81,14 +82,6 @@ async def test_nobody_revokes_another_persons_token(without_temporal):
 WRONG = UNIT | {"password": "no"}
 HEARD = 8
 """So many wrong passwords for one account are heard from one place."""
-
-
-def someone_at(address: str, service: httpx.AsyncClient) -> httpx.AsyncClient:
-    """Return another browser that connects from this IP address."""
-    transport = service._transport
-    assert isinstance(transport, httpx.ASGITransport)
-    elsewhere = httpx.ASGITransport(transport.app, client=(address, 1))
-    return httpx.AsyncClient(transport=elsewhere, base_url=service.base_url)
 
 
 async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:

@@ -10,7 +10,7 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
-from tests.adapters.documents.uploads.test_scans import photo
+from tests.adapters.documents.uploads.files import photo
 from tests.api.callers import API, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.units.document_settings import OwnPapers
-from tests.api.admin.test_certificates import enter
+from tests.api.admin.certificates import enter
 from tests.api.callers import make_unique_key, read_problem
 from tests.pages.signing_in import open_as
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack

@@ -9,7 +9,8 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from api.services.background.revocations import RevocationRefresher
 from suyton.demo import province
 from suyton.domain.decision.certificates import BoundCertificate
-from tests.api.callers import make_unique_key, read_problem, sign_in_client
+from tests.api.admin.certificates import enter
+from tests.api.callers import read_problem, sign_in_client
 from tests.fixtures.province import actor
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, government_chain
@@ -59,16 +60,6 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(wit
     assert read_problem(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
     await keeper.do(ending, why)
     assert read_problem(await keeper.act(ending, why)) == (409, "wrong_stage")
-
-
-async def enter(keeper, *files):
-    for content in files:
-        answer = await keeper.client.post(
-            "/api/v1/certificates/authorities",
-            files={"file": ("ca.cer", content)},
-            headers=keeper.headers | {"Idempotency-Key": make_unique_key()},
-        )
-        assert answer.status_code == 201, answer.text
 
 
 async def find_problem(keeper, issued):

@@ -17,6 +17,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Granting, YearWithScores
 from tests.adapters.persistence import samples
+from tests.api.admin.mergers import CAO_BANG
 from tests.api.caught import caught
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
@@ -25,7 +26,6 @@ pytestmark = pytest.mark.slow
 
 MERGED_ON = date(2025, 7, 1)
 AFTER = datetime(2025, 7, 2, 9, tzinfo=HANOI)
-CAO_BANG = Path(__file__).parents[2] / "pages" / "cao_bang.toml"
 EVERYTHING_THERE = "cb-moi-viec"
 """Holds every office of the province that carries on."""
 TITLE = "Tặng Cờ thi đua"

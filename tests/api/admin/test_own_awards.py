@@ -6,8 +6,7 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import read_problem, sign_in_client
-from tests.api.decisions.test_wages import do_with_retries
+from tests.api.callers import do_with_retries, read_problem, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of

@@ -7,7 +7,7 @@ import pytest
 from suyton.demo import province
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import Role
-from tests.api.admin.test_merged_provinces import CAO_BANG
+from tests.api.admin.mergers import CAO_BANG
 from tests.api.callers import Json, read_problem, sign_in_client
 
 pytestmark = pytest.mark.slow

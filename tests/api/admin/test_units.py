@@ -7,19 +7,17 @@ import pytest
 from api.services.temporal.sender import ActSender
 from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
+from tests.api.admin.mergers import MERGER, TODAY, YESTERDAY
 from tests.api.callers import MERIT, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.api.caught import caught
 from tests.factories.databases import set_up_province
 
-TODAY = datetime.now(UTC).date()
-YESTERDAY = (TODAY - timedelta(days=1)).isoformat()
 NAME = {
     "name": "Sở Dân tộc và Tôn giáo",
     "short_name": "Sở DT&TG",
     "valid_from": "2025-03-01",
     "decision_number": "12/NQ-HĐND",
 }
-MERGER = {"successor_id": "so-y-te", "ended_on": YESTERDAY, "decision_number": "7/NQ-HĐND"}
 DISSOLUTION = {"ended_on": YESTERDAY, "decision_number": "9/QĐ-UBND"}
 LEADERS = {"leader_unit_id": "so-lao-dong", "deputy_unit_id": "so-van-hoa"}
 STRANGERS = {"ban-dan-toc", "truong-khoi", "pho-khoi", "thu-ky", "chu-tich", "pho-chu-tich", "quan-tri"}

@@ -7,7 +7,7 @@ from pathlib import Path
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.sandbox import MAX_CONCURRENT
 from suyton.domain.decision.signing import Examination
-from tests.api.accounts.test_sign_in import someone_at
+from tests.api.accounts.remote_clients import someone_at
 from tests.api.callers import API, read_problem
 
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}

@@ -7,38 +7,12 @@ import httpx
 import pytest
 
 from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.api.decisions.drafts import drafted
 from tests.fixtures.service import Service
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 
 pytestmark = pytest.mark.slow
-
-
-async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
-    """Submit one draft to each of these signers.
-
-    Each corrects a different award of the story, because a correction outdates a signed one for the same name.
-    """
-    office = await sign_in_client(caller, "so-noi-vu")
-    items = await office.read_list("/decisions")
-    granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
-    awards = [
-        (one["id"], recipient["nomination_id"])
-        for one in reversed(granted)
-        for recipient in one["recipients"]
-        if recipient["nomination_id"].startswith("2023.") and not recipient["struck"]
-    ]
-    ids = []
-    for number, signer in enumerate(signers):
-        decision_id, named = awards[number]
-        body = {
-            "title": f"Sửa đổi {number}",
-            "reason": "In sai tên",
-            "signer_id": signer,
-            "names": {named: f"Tên đúng {make_unique_key()}"},
-        }
-        ids.append(await office.open_case(f"/decisions/{decision_id}/corrections", body))
-    return ids
 
 
 @pytest.fixture(autouse=True)

@@ -27,7 +27,7 @@ from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.papers.softhsm import PIN, SoftTokens
 from tests.support.people import ADMINISTRATOR, LONG_AGO
-from tests.workflows.test_real_papers import submit_for_signature
+from tests.workflows.signing import submit_for_signature
 
 pytestmark = needs_softhsm
 

@@ -1,13 +1,12 @@
 """A wage that is entered later reaches every draft, and nothing that is signed."""
 
-import asyncio
 from datetime import datetime
 
 import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, ApiClient, Json, make_unique_key, read_problem, sign_in_client
+from tests.api.callers import MERIT, ApiClient, Json, do_with_retries, read_problem, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
@@ -71,18 +70,6 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         table_text = text_of(table.content)
         for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
             assert sum_vnd in table_text
-
-
-async def do_with_retries(person: ApiClient, path: str, body: Json, status: int = 200) -> httpx.Response:
-    """The answer to an act, which is sent again as long as its result is still being recorded."""
-    key = make_unique_key()
-    for _ in range(60):
-        answer = await person.act(path, body, key=key)
-        if answer.status_code != 503:
-            break
-        await asyncio.sleep(0.5)
-    assert answer.status_code == status, answer.text
-    return answer
 
 
 def read_words(part: PageRead | FormRead) -> str:

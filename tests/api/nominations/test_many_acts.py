@@ -1,22 +1,14 @@
 """One form acts on many cases through the whole service, and each gets its own audit entry."""
 
-import httpx
 import pytest
 
 from tests.api.callers import sign_in_client
+from tests.api.nominations.proposals import UNITS, proposed
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
-
-UNITS = ("so-khoa-hoc", "bao-hiem")
-
-
-async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
-    """A case that lies before the standing body at once."""
-    unit = await sign_in_client(caller, unit_id)
-    return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
 
 
 async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(caller, service):

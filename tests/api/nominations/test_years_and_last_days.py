@@ -11,7 +11,7 @@ from suyton.domain.round.scores import TotalScale, get_total_only_scale
 from suyton.domain.rules.terms import CommendationKind, UnitKind
 from suyton.papers.merits import format_merit_citation
 from tests.adapters.persistence import samples
-from tests.adapters.rules.test_own_awards import CITED, load_file
+from tests.adapters.rules.own_awards import CITED, load_file
 from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.domain import cases
 from tests.pages.page_reading import open_page

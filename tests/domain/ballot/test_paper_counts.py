@@ -6,7 +6,6 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.ballot.paper_count import PaperVotes, check_paper_count, tally_paper_count
 from suyton.domain.consistency.votes import verify_paper_counts_confirmed
@@ -16,26 +15,16 @@ from suyton.domain.rules.terms import PaperForm, Recusal
 from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
+from suyton.domain.sitting.requests import ConfirmPaperCount
+from tests.domain.ballot.paper_counts import CONVENED, ENTERED, ENTRY, ITEM, OFFICE, PRESENT
 from tests.domain.cases import (
     NOW,
     apply_request,
-    build_actor,
-    build_document,
     build_nomination,
     build_rulebook,
     sitting,
 )
 
-SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDING_OFFICER)
-CONVENED = sitting(SittingStage.CONVENED)
-ITEM = CONVENED.agenda[0].nomination_id
-CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
-PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
-ENTRY = EnterPaperCount(
-    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM, 13, 1, 1),), PRESENT, 1, build_document("x")
-)
-ENTERED = apply_request(CONVENED, ENTRY).state
 CONFIRMED = apply_request(ENTERED, ConfirmPaperCount(OFFICE, ENTERED.paper_counts[0].ballot_id)).state
 (COUNT,) = CONFIRMED.paper_counts
 BALLOT = paper_vote.build_paper_ballot(CONFIRMED, COUNT, build_rulebook())

@@ -5,7 +5,7 @@ from dataclasses import replace
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import CorrectedDetails, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.decision.test_paper_standing import FIRST, ISSUED, SECOND, change
+from tests.domain.decision.issued_decisions import FIRST, ISSUED, SECOND, change
 
 DUTY = "Hoàn thành tốt nhiệm vụ"
 GRANTED = replace(ISSUED, recipients=(replace(FIRST, prize_vnd=7), replace(SECOND, prize_vnd=5)), total_vnd=12)

@@ -16,7 +16,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import Silence, SubjectKind
-from tests.domain import test_no_dead_end as walk
+from tests.domain import province_at_work
 from tests.domain.cases import NOW, UNIT, build_actor
 from tests.domain.province_at_work import OFFICE, holder
 
@@ -24,7 +24,7 @@ STEPS = 80
 OPEN = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED)
 CASE = f"n-{UNIT}"
 IN_LISTS = [name for name, one in map_field_disclosures(Nomination).items() if one.past is Past.IN_LISTS]
-ROUTES = (walk.ROUTES[2], *walk.ROUTES[1:])
+ROUTES = (province_at_work.ROUTES[2], *province_at_work.ROUTES[1:])
 """The province's own decision comes twice, because the most can follow it."""
 COMPLAINING = on_case.Complain(build_actor(Role.UNIT_OFFICER), "Sai")
 
@@ -35,7 +35,7 @@ class AfterTheOutcome:
     def __init__(self, seed):
         self.random = Random(seed)
         route, is_person = ROUTES[seed % len(ROUTES)], self.random.random() < 0.5
-        self.province = walk.begun(route, late=False, silence=Silence.CONSENT)
+        self.province = province_at_work.begun(route, late=False, silence=Silence.CONSENT)
         person = {"subject_id": "p", "subject_name": "Lý Tâm", "subject_kind": SubjectKind.INDIVIDUAL}
         self.province.cases = {CASE: replace(self.case, **(person if is_person else {}))}
         self.complained_of = None

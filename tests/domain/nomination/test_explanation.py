@@ -36,7 +36,7 @@ from suyton.domain.rules.terms import (
 )
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import DAY, NOW, UNIT, award_rule, build_nomination, build_rulebook
-from tests.domain.nomination.test_routes import routes
+from tests.domain.nomination.strategies import routes
 from tests.fixtures.province import load_rule_packs
 
 S = NominationStage

@@ -14,6 +14,7 @@ from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, Nom
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
 from tests.domain.cases import NOW, build_actor, build_nomination
+from tests.domain.nomination.strategies import routes
 
 UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
 A, S = NominationAct, NominationStage
@@ -31,17 +32,6 @@ NEXT = {
     S.AWAITING_DECISION: (A.PLACE_ON_DECISION, SYSTEM_ACTOR),
 }
 """What moves a case forward at each stage, and who does it."""
-
-
-@st.composite
-def routes(draw: st.DrawFn) -> tuple[Station, ...]:
-    """Any route that the packs' format allows (see the rules of its reader)."""
-    bloc = (Station.BLOC,) if draw(st.booleans()) else ()
-    end = draw(st.sampled_from([Station.UNIT_DECISION, Station.DECISION, Station.FORWARDING]))
-    if end is Station.UNIT_DECISION:
-        return (end,)
-    bodies = [(), (Station.STANDING_COMMITTEE,), (Station.COUNCIL,)]
-    return (*bloc, Station.APPRAISAL, *draw(st.sampled_from(bodies)), end)
 
 
 def forward(case: Nomination) -> Nomination:

@@ -11,7 +11,7 @@ from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.eligibility_cases import UNFIXABLE_FINDING_CODES, judge_claim
-from tests.domain.record.test_eligibility_properties import AWARD, claims, records
+from tests.domain.record.strategies import AWARD, claims, records
 
 WORDING = Wording.load()
 UNFILLED = re.compile(r"\{[a-z_]+\}")

@@ -5,16 +5,12 @@ from datetime import date
 
 import pytest
 
-from suyton.adapters.rules import RulePacks
 from suyton.domain.record.prospects import ProspectFinder
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel, SubjectRecord
 from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, build_record, initiative, rated
+from tests.domain.record.real_awards import CERTIFICATE, FIGHTER, GRASSROOTS, RULES, TWICE
 
-RULES = RulePacks.load().select_rulebook_for_year(2024)
 FINDER = ProspectFinder(2024, RULES, date(2024, 2, 1))
-FIGHTER, CERTIFICATE = "provincial_emulation_fighter", "provincial_certificate_of_merit"
-GRASSROOTS = "grassroots_emulation_fighter"
-TWICE = (Honour(GRASSROOTS, 2022), Honour(GRASSROOTS, 2023))
 IN_PROVINCE = (initiative("sk-1", "provincial", 2023),)
 
 

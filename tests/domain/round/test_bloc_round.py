@@ -19,8 +19,10 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import Check, FinalScore
 from tests.domain.cases import (
     DAY,
+    DEPUTY,
     DEPUTY_UNIT,
     FLAG,
+    LEADER,
     LEADER_UNIT,
     MERIT,
     NOW,
@@ -37,7 +39,6 @@ from tests.domain.cases import (
     proposed,
 )
 
-LEADER, DEPUTY = build_actor(Role.BLOC_LEADER), build_actor(Role.BLOC_DEPUTY)
 OFFICER, OTHER_OFFICER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
 SCORING, ADOPTED = build_round(RoundStage.SCORING), build_round(RoundStage.ADOPTED)
 

@@ -6,9 +6,8 @@ from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, buil
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
-from tests.domain.cases import DAY, NOW, apply_request, build_round, proposed
-from tests.domain.round.test_bloc_round import LEADER
-from tests.domain.sitting.test_sitting import RULES
+from tests.domain.cases import DAY, LEADER, NOW, apply_request, build_round, proposed
+from tests.domain.sitting.council_rules import RULES
 from tests.domain.sitting_cases import CONVENED, SECRETARY, members
 
 MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))

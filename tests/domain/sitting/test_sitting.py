@@ -10,7 +10,7 @@ from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import Ratio, Station
+from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
@@ -19,26 +19,17 @@ from suyton.domain.sitting.state import Aside, Sitting
 from tests.domain.cases import (
     COUNCIL,
     DAY,
-    FLAG,
     HOUR,
-    MERIT,
     NOW,
     apply_request,
-    award_rule,
     build_act,
     build_actor,
-    build_ballot_rule,
     build_nomination,
-    build_rulebook,
     member,
     sitting,
 )
+from tests.domain.sitting.council_rules import RULES
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, members
-
-RULES = build_rulebook(
-    award_rule(FLAG, council=build_ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
-    award_rule(MERIT, council=build_ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
-)
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before():

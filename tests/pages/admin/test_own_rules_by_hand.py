@@ -4,7 +4,7 @@ import pytest
 
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.decisions.test_decisions_by_hand import AWARD, propose
+from tests.pages.decisions.proposing import AWARD, propose
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 

@@ -9,17 +9,12 @@ import httpx
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from tests.fixtures.province import PASSWORD
+from tests.pages.admin.new_person import NEW
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, visit
 
 CHOSEN = "con mèo ngủ trên mái nhà"
-NEW = {
-    "login": "nguyen.thi.lan",
-    "name": "Nguyễn Thị Lan",
-    "office": "unit_officer/so-y-te",
-    "begins_on": f"{datetime.now(HANOI):%Y-%m-%d}",
-}
 HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
 
 

@@ -3,9 +3,9 @@
 import pytest
 
 from tests.fixtures.province import load_rule_packs
+from tests.pages.page_checks import check_page_is_whole
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_pages_render import check_page_is_whole
 
 pytestmark = pytest.mark.slow
 

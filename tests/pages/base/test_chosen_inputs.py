@@ -28,7 +28,7 @@ from tests.factories.registrar import FILE
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import read_page, without_papers
 from tests.pages.signing_in import open_as
-from tests.pages.voting.test_paper_counts import pass_on_results
+from tests.pages.voting.results import pass_on_results
 from tests.support.invariants import list_violations
 from tests.support.papers.plain_papers import build_plain_pdf
 

@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from tests.pages.admin.test_people_pages import NEW
+from tests.pages.admin.new_person import NEW
 from tests.pages.files import saved
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as

@@ -11,7 +11,7 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWAITED, AWARDED, MODEL
 from tests.factories.registrar import PAPER
-from tests.pages.nominations.test_proposals_act import form_for, submit
+from tests.pages.nominations.proposal_forms import form_for, submit
 from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.api.callers import read_problem, sign_in_client
-from tests.pages.nominations.test_casework import CASE
+from tests.pages.nominations.case_pages import CASE
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow

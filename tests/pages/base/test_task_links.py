@@ -7,9 +7,9 @@ import pytest
 
 from api.web.templating import build_task_url
 from tests.factories.populated import AWAITED, BY_TABLE
+from tests.pages.page_checks import LOGINS
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_pages_render import LOGINS
 
 pytestmark = pytest.mark.slow
 

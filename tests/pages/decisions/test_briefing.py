@@ -23,18 +23,10 @@ from suyton.domain.sitting.state import DifferingOpinion
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import PeopleOffice
 from tests.factories.registrar import PAPER
-from tests.pages.decisions.test_citations_and_namesakes import FLOOD, HUONG, store_draft
+from tests.pages.decisions.stored_drafts import FLOOD, HUONG, SIGNER, change_state, store_draft
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 from tests.support.statements import sent_to
-
-SIGNER = "pho-chu-tich"
-
-
-def change_state(registrar, row_type, case_id, **changes):
-    with Session(registrar.database.engine) as session, session.begin():
-        row = session.get(row_type, case_id)
-        row.state = replace(row.state, **changes)
 
 
 def build_objected_publication(registrar):

@@ -8,56 +8,24 @@ import pytest
 
 from api.services.temporal.sender import SentAct
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.decision.decision import CorrectedDetails, build_recipients
-from suyton.domain.decision.requests import Draft, WordMerit
+from suyton.domain.decision.decision import CorrectedDetails
+from suyton.domain.decision.requests import WordMerit
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.particulars import Particulars
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.terms import CommendationKind
 from tests.api.callers import make_unique_key
-from tests.factories.blanks import MERIT, blank_decision
+from tests.factories.blanks import MERIT
 from tests.factories.people_office import PeopleOffice
+from tests.pages.decisions.stored_drafts import FLOOD, HOUSING, HUONG, store_draft
 from tests.pages.page_reading import open_page, open_review, read_page, send, send_through_review
 from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
 
-HUONG = "Nguyễn Thị Hương"
-FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
 SECOND = f"{HUONG}, Điều dưỡng, Sở Y tế (Cá nhân thứ 3 trong danh sách)"
-
-
-def store_draft(registrar, decision_id, people):
-    """Store a draft for people of one unit, each given as name, post and citation."""
-    entry = registrar.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
-    like = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
-    cases = [
-        replace(
-            like,
-            id=f"{decision_id}-{nth}",
-            revision=1,
-            stage=NominationStage.AWAITING_DECISION,
-            subject_kind=SubjectKind.INDIVIDUAL,
-            subject_id=f"{decision_id}-person-{nth}",
-            subject_name=name,
-            particulars=Particulars(post=post),
-            last_act=None,
-        )
-        for nth, (name, post, _) in enumerate(people, 1)
-    ]
-    for case in cases:
-        registrar.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
-    recipients = tuple(
-        replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
-    )
-    blank = blank_decision(
-        decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,
-        signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
-    )  # fmt: skip
-    return registrar.done(blank, Draft(registrar.actor("so-noi-vu")))
 
 
 PEOPLE = [("Lò Văn Sử", "", HOUSING), (HUONG, "Bác sĩ", FLOOD), (HUONG, "Điều dưỡng", FLOOD)]

@@ -7,7 +7,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
-from tests.pages.decisions.test_citations_and_namesakes import store_draft
+from tests.pages.decisions.stored_drafts import store_draft
 from tests.pages.page_reading import open_review, send
 from tests.pages.signing_in import open_as, sign_in
 

@@ -10,15 +10,14 @@ import pytest
 from playwright.async_api import Browser
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
+from tests.pages.decisions.proposing import AWARD, propose
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive
 
-AWARD = "provincial_certificate_of_merit"
 YEAR = datetime.now(UTC).year
 UNITS = {"so-y-te": "Sở Y tế", "so-khoa-hoc": "Sở Khoa học và Công nghệ"}
-PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 
 @needs_chromium
@@ -34,19 +33,6 @@ async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, 
     async with open_browser_as(browser, whole_site, "so-khoa-hoc") as unit:
         await unit.open("/notices")
         await unit.assert_sees("Sở Khoa học - Công nghệ", "đã bị hủy bỏ. Lý do: Kết luận 12")
-
-
-async def propose(browser: Browser, site: str, unit: str) -> None:
-    async with open_browser_as(browser, site, unit) as officer:
-        await officer.open("/nominations")
-        await officer.follow("Đề nghị khen thưởng")
-        await officer.page.locator('input[name="occasion"][value^="sudden:"]').first.check()
-        await officer.page.get_by_role("button", name="Xem hình thức phù hợp").click()
-        await officer.page.locator(f'#fitting a[href*="award_id={AWARD}&kind=sudden"]').click()
-        typed = {"summary": "Cứu hộ trong lũ.", "achievement": f"Lũ quét {unit}"}
-        papers = {f"paper:{kind}": f"{kind}.pdf" for kind in PAPERS}
-        await officer.send(officer.page.locator("main form"), typed | papers)
-        await officer.assert_sees("đang thẩm định")
 
 
 async def appraise(browser: Browser, site: str) -> None:

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from suyton.domain.decision.procedure import DecisionStage
-from tests.api.decisions.test_signing_batches import drafted
+from tests.api.decisions.drafts import drafted
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 

@@ -9,9 +9,9 @@ from suyton.domain.decision.decision import build_recipients
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
+from tests.pages.page_checks import check_page_is_whole
 from tests.pages.page_reading import open_page, open_review, read_page, send_through_review
 from tests.pages.signing_in import open_as
-from tests.pages.test_pages_render import check_page_is_whole
 
 pytestmark = pytest.mark.slow
 

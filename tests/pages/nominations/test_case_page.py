@@ -4,7 +4,6 @@ import io
 import re
 from datetime import UTC, datetime
 
-import httpx
 import pytest
 from PIL import Image
 
@@ -14,18 +13,12 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
 from suyton.domain.task import Task
 from tests.factories.blanks import FLAG, MERIT
+from tests.pages.nominations.case_pages import text
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 
 AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}"
 RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
-
-
-async def text(visitor: httpx.AsyncClient, login: str, url: str) -> str:
-    await sign_in(visitor, login)
-    answer = await visitor.get(url)
-    assert answer.status_code == 200
-    return answer.text
 
 
 async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visitor):

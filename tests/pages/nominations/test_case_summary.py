@@ -24,7 +24,7 @@ from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.record.record import Discipline
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import PAPER
-from tests.pages.decisions.test_briefing import change_state
+from tests.pages.decisions.stored_drafts import change_state
 from tests.pages.signing_in import open_as
 from tests.support.tampering import unguarded
 

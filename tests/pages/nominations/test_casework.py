@@ -6,12 +6,11 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
+from tests.pages.nominations.case_pages import CASE, ID
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as
 from tests.support.in_process import build_app, visit
 
-ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
-CASE = f"/nominations/{ID}"
 ROLE = {"office": "standing_officer/so-noi-vu", "begins_on": datetime.now(HANOI).date().isoformat()}
 COLLEAGUE = "so-xay-dung"
 

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.fixtures.province import load_rule_packs
-from tests.pages.nominations.test_case_page import text
+from tests.pages.nominations.case_pages import text
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow

@@ -2,9 +2,7 @@
 
 import re
 from datetime import date
-from typing import Any
 
-import httpx
 import pytest
 
 from suyton.domain.nomination.candidature import Candidature
@@ -12,25 +10,12 @@ from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.samples import store
-from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
+from tests.pages.nominations.proposal_forms import UNIT, form_for, submit
+from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
-
-UNIT = "ban-dan-toc"
-
-
-async def form_for(clerk: httpx.AsyncClient, award_id: str, kind: str) -> FormRead:
-    """The form of an award outside a bloc."""
-    await sign_in(clerk, UNIT)
-    params = {"year": "2024", "unit_id": UNIT, "award_id": award_id, "kind": kind}
-    return (await open_page(clerk, "/proposals", params)).form("propose")
-
-
-async def submit(clerk: httpx.AsyncClient, form: FormRead, typed: dict[str, Any], files: Any = None) -> httpx.Response:
-    """Send a form with every value that its fields offer, but for what is typed."""
-    return await clerk.post(form.action, data=without_papers(form.fields) | typed, files=files)
 
 
 async def test_a_movement_is_proposed_with_its_first_and_last_day(clerk, recorded):

@@ -17,8 +17,7 @@ from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.terms import SubjectKind
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import FILE
-from tests.pages.decisions.test_briefing import SIGNER, change_state
-from tests.pages.decisions.test_citations_and_namesakes import FLOOD, HUONG, store_draft
+from tests.pages.decisions.stored_drafts import FLOOD, HUONG, SIGNER, change_state, store_draft
 from tests.pages.signing_in import open_as
 
 CHANGED = "Điểm cần cân nhắc: Năm 2023 có thời gian đang chịu kỷ luật"

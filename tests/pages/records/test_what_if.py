@@ -10,9 +10,9 @@ from suyton.wording import Language, Wording
 from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.fixtures.province import load_rule_packs
+from tests.pages.page_checks import check_page_is_whole
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
-from tests.pages.test_pages_render import check_page_is_whole
 
 pytestmark = pytest.mark.slow
 

@@ -16,7 +16,7 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.own_rule_requests import SetAward
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.registrar import PAPER
-from tests.pages.features.history_import.test_history_import import Site, paste
+from tests.pages.features.history_import.importing import Site, paste
 from tests.pages.signing_in import open_as
 from tests.support.in_process import visit
 

@@ -17,7 +17,6 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DayTooEarly
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnnulPaperVote, TakeBack
-from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.bloc_round import record_ballot_tally
@@ -31,6 +30,7 @@ from tests.factories.blanks import MERIT
 from tests.factories.registrar import FILE
 from tests.pages.page_reading import open_page, send
 from tests.pages.signing_in import open_as
+from tests.pages.voting.results import pass_on_results
 from tests.support.papers.plain_papers import build_plain_pdf
 
 IN_APPRAISAL = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -102,17 +102,6 @@ def store_appraised(registrar, case_id, unit_name):
     case = replace(like, id=case_id, revision=1, unit_name=unit_name, last_act=None, rewards_year=False)
     case = replace(case, stage=NominationStage.AWAITING_COUNCIL, sitting_id="")
     return registrar.record_and_reload(Step(case, replace(entry, chain=case.chain)))
-
-
-def pass_on_results(registrar, acts):
-    for nomination_id, list_act in acts:
-        case, act = (
-            registrar.database.records.get_nomination(nomination_id),
-            registrar.act(SYSTEM_ACTOR, list_act.reason),
-        )
-        registrar.record_and_reload(
-            record_act_from_other_case(case, list_act, replace(act, key=list_act.key), registrar.rulebook)
-        )
 
 
 def build_council_entry(registrar, sitting, held_at):

@@ -16,7 +16,7 @@ from api.pages.rounds.score_tables import (
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, parse_pasted_criteria, read_criteria
 from suyton.domain.round.score_table import Criterion, CriterionKind
-from tests.adapters.spreadsheets.test_lists_of_offices import table
+from tests.adapters.spreadsheets.office_lists import table
 from tests.factories.sheets import TABLE
 
 KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])

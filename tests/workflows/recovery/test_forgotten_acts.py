@@ -20,7 +20,8 @@ from tests.fixtures.offices import build_office, running_worker, terminate_workf
 from tests.paths.paper import record_signature_without_workflow
 from tests.support.case_driver import DOSSIER, UNITS
 from tests.support.waiting import wait_until
-from tests.workflows.test_lists_and_withdrawal import withdraw
+from tests.workflows.office_steps import withdraw
+from tests.workflows.recovery.rebuilding import rebuild
 from workflows.messages import UnknownAct
 
 pytestmark = pytest.mark.slow
@@ -94,12 +95,6 @@ async def catch_up(office, chain):
 
 async def restart(office, chain):
     await office.repairs.restart_workflows([await office.repairs.find_sync_gap(chain)])
-    await office.relay_messages()
-
-
-async def rebuild(office, chain):
-    await office.client.get_workflow_handle(chain).terminate("lost")
-    await office.repairs.restart_if_lost(chain)
     await office.relay_messages()
 
 

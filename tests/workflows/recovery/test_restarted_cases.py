@@ -39,8 +39,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
-from tests.workflows.test_lists_and_withdrawal import withdraw
-from tests.workflows.test_time import count_notices
+from tests.workflows.office_steps import count_notices, withdraw
 
 pytestmark = pytest.mark.slow
 

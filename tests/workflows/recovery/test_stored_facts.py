@@ -22,7 +22,7 @@ from tests.fixtures.offices import run_office
 from tests.fixtures.temporal import running_dev_server
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.waiting import wait_until
-from tests.workflows.recovery.test_forgotten_acts import rebuild
+from tests.workflows.recovery.rebuilding import rebuild
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.nomination import NominationWorkflow
 

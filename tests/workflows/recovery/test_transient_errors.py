@@ -17,7 +17,6 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
 from tests.fixtures.offices import run_office
 from tests.support.waiting import wait_until
-from tests.workflows.test_real_papers import signing_office  # noqa: F401
 from workflows.messages import ResumeRequest
 
 pytestmark = pytest.mark.slow
@@ -27,7 +26,7 @@ def full(*_: object) -> object:
     raise StoreFull
 
 
-async def test_signing_and_issuing_go_on_once_the_store_is_well(signing_office, monkeypatch):  # noqa: F811
+async def test_signing_and_issuing_go_on_once_the_store_is_well(signing_office, monkeypatch):
     def unread(*_: object) -> object:
         raise DocumentDamaged(sha256="x")
 
@@ -45,7 +44,7 @@ async def test_signing_and_issuing_go_on_once_the_store_is_well(signing_office, 
     assert signing_office.now.stage is DecisionStage.ISSUED
 
 
-async def test_a_number_is_filled_in_by_itself_once_there_is_room(signing_office, monkeypatch):  # noqa: F811
+async def test_a_number_is_filled_in_by_itself_once_there_is_room(signing_office, monkeypatch):
     await signing_office.sign()
     running = signing_office.office.client.get_workflow_handle(signing_office.now.chain)
     with monkeypatch.context() as meanwhile:

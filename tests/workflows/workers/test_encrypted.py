@@ -7,7 +7,7 @@ from suyton.domain.nomination.requests import Propose
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
-from tests.workflows.workers.test_rules_by_hash import ENCRYPTING, speaking
+from tests.workflows.workers.converters import ENCRYPTING, speaking
 
 pytestmark = pytest.mark.slow
 

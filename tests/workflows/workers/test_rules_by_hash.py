@@ -4,16 +4,11 @@ from dataclasses import replace
 
 import pytest
 from sqlalchemy import delete, func, select, update
-from temporalio.client import Client
-from temporalio.converter import DataConverter
-from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
 from api.schemas.examples import NOMINATION
 from suyton.adapters.payloads.cipher import PayloadUnreadable
-from suyton.adapters.payloads.codec import with_payload_encryption
 from suyton.adapters.payloads.converter import DATA_CONVERTER
-from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
@@ -21,18 +16,13 @@ from suyton.domain.nomination.procedure import NominationStage
 from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
 from tests.fixtures.province import load_rule_packs
 from tests.support.case_driver import UNITS
+from tests.workflows.workers.converters import ENCRYPTING, speaking
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
 pytestmark = pytest.mark.slow
 
-ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
 CASE = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
-
-
-def speaking(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
-    config = server.client.config() | {"data_converter": converter}
-    return WorkflowEnvironment.from_client(Client(**config))
 
 
 def count_stored_rules(database: Database) -> int:

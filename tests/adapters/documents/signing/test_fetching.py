@@ -1,6 +1,5 @@
 """Revocation lists and OCSP answers that are fetched from an authority on 127.0.0.1."""
 
-import asyncio
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
@@ -11,48 +10,18 @@ from pyhanko.pdf_utils.reader import PdfFileReader
 
 from suyton.adapters.documents.signing import fetching
 from suyton.adapters.documents.signing.authorities import iter_authorities
-from suyton.adapters.documents.signing.certificates import require_valid_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
-from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import PadesLevel
-from suyton.adapters.documents.signing.trust import TrustFolder
-from suyton.domain.errors import DomainError
 from suyton.ports.documents import SIGNATURE, SigningWish
+from tests.adapters.documents.signing.fetching_service import HOUR, Service
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET
-from tests.adapters.documents.signing.test_levels import signer_of
+from tests.adapters.documents.signing.sealed_papers import signer_of
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
 from tests.support.papers.time_stamps import time_stamps
 
 pytestmark = pytest.mark.slow
-
-HOUR = timedelta(hours=1)
-
-
-class Service:
-    """Trusts these authorities, and has none of their lists."""
-
-    def __init__(self, folder, database, *authorities):
-        self.folder, self.store = write_trust(folder, *authorities), database.revocations
-        for file in (folder / "crls").iterdir():
-            file.unlink()
-        self.trust = TrustFolder(folder, fetched=self.store)
-
-    def fetch(self, *issued, everything=True):
-        """Return the failure of each kind of source."""
-        fetcher = RevocationFetcher(self.trust, self.store)
-        asyncio.run(fetcher.refresh_revocation_data([one.pem for one in issued], everything=everything))
-        return {one.kind: one.failure for one in self.store.list_sources()}
-
-    def judge(self, issued, at=None):
-        """Return ``good`` if the certificate is valid at this time, or else the cause of its refusal."""
-        try:
-            certificate = x509.Certificate.load(issued.der)
-            require_valid_certificate(certificate, self.trust.load_snapshot(), at or datetime.now(UTC))
-        except DomainError as error:
-            return error.facts.get("cause", error.code)
-        return "good"
 
 
 @pytest.fixture

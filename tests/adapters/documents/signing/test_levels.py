@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
 
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
@@ -23,6 +22,7 @@ from tests.adapters.documents.signing.kit import (
     SigningKit,
     catch_refusal_code,
 )
+from tests.adapters.documents.signing.sealed_papers import signer_of
 from tests.support.papers.pki import write_trust
 from tests.support.papers.time_stamps import TimeStamps, time_stamps
 
@@ -37,11 +37,6 @@ def authority(kit: SigningKit) -> Iterator[TimeStamps]:
     issued = kit.authority.issue("TSA thử nghiệm", "rsa", stamps_time=True)
     with time_stamps(issued, STAMPED_AT) as answering:
         yield answering
-
-
-def signer_of(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> PadesSigner:
-    stamper = RequestsHTTPTimeStamper(authority.url)
-    return PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper)
 
 
 def signed_for_long(desk: SigningKit) -> bytes:

@@ -6,7 +6,7 @@ import pytest
 from pypdf import PdfReader
 
 from suyton.adapters.documents.signing.signer import PadesLevel
-from tests.adapters.documents.signing.test_other_readers import sealed_at
+from tests.adapters.documents.signing.sealed_papers import sealed_at
 
 
 def find_unused_numbers(pdf):

@@ -1,20 +1,13 @@
 """A returned file must be the prepared file plus one signature by the expected signer."""
 
-import asyncio
 from dataclasses import replace
 from io import BytesIO
 
 import pytest
-from pyhanko.pdf_utils.generic import ArrayObject, DictionaryObject, NameObject, TextStringObject
-from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
-from pyhanko.sign.fields import MDPPerm, SigFieldSpec, SigSeedSubFilter, append_signature_field
-from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
+from pyhanko.sign.fields import MDPPerm
 from pypdf import PdfReader, PdfWriter
 
 from suyton.adapters.documents.rendering import FieldPosition
-from suyton.adapters.documents.signing import keys
-from suyton.adapters.documents.signing.number_fields import convert_to_pdf_rect
-from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
@@ -22,47 +15,14 @@ from tests.adapters.documents.signing.kit import (
     FIELDS,
     NUMBER_GIVEN,
     OFFICE,
-    SigningKit,
     catch_refusal_code,
     render_decision,
 )
+from tests.adapters.documents.signing.outside_changes import FREE, signed_in_a_box, signed_outside, with_a_note
 
 pytestmark = pytest.mark.slow
 
-Box = tuple[float, float, float, float]
 PREPARED = render_decision().places[SIGNATURE]
-FREE = FieldPosition(1, 20, 5, 60, 10)
-
-
-def signed_outside(
-    desk: SigningKit,
-    pdf: bytes,
-    field: str,
-    box: Box | None = None,
-    subfilter: str = "adbe.pkcs7.detached",
-    page: int = 1,
-    certify: MDPPerm | None = None,
-    digest: str = "sha256",
-) -> bytes:
-    """Sign as other software does: its own metadata and stamp, an older kind of signature."""
-    writer = IncrementalPdfFileWriter(BytesIO(pdf))
-    if field not in (SIGNATURE, SEAL):
-        append_signature_field(writer, SigFieldSpec(field, page - 1, box))  # type: ignore[arg-type]
-    metadata = PdfSignatureMetadata(
-        field,
-        subfilter=SigSeedSubFilter(f"/{subfilter}"),
-        certify=certify is not None,
-        docmdp_permissions=certify or MDPPerm.NO_CHANGES,
-        md_algorithm=digest,
-    )
-    signer = PdfSigner(metadata, keys.load_pkcs12_key(desk.chairman.p12("x"), "x"))
-    signed: bytes = asyncio.run(signer.async_sign_pdf(writer)).getvalue()
-    return signed
-
-
-def signed_in_a_box(desk: SigningKit, pdf: bytes, place: FieldPosition, field: str = "Signature1") -> bytes:
-    """Sign in a field that the other software adds itself."""
-    return signed_outside(desk, pdf, field, convert_to_pdf_rect(Revision(pdf), place), page=place.page)
 
 
 def test_a_signature_made_here_is_what_was_added(kit):
@@ -167,23 +127,6 @@ def test_a_number_filled_in_after_signing_is_altered_too(kit):
 
 def test_two_signatures_at_once_are_refused(kit):
     assert catch_refusal_code(lambda: kit.check(kit.signed_by(OFFICE, kit.signed))) == "document_altered"
-
-
-def with_a_note(pdf: bytes) -> bytes:
-    """A note stuck on the first page, as a revision."""
-    revision = Revision(pdf)
-    page, _ = revision.find_page_for_modification(0)
-    note = DictionaryObject(
-        {
-            NameObject("/Type"): NameObject("/Annot"),
-            NameObject("/Subtype"): NameObject("/FreeText"),
-            NameObject("/Rect"): ArrayObject(page.get_object()["/MediaBox"]),
-            NameObject("/Contents"): TextStringObject("tặng thêm"),
-            NameObject("/DA"): TextStringObject("/Helv 12 Tf"),
-        }
-    )
-    revision.register_annotation(page, revision.add_object(note))
-    return revision.serialize_pdf()
 
 
 def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(kit):

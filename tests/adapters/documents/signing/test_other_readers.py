@@ -1,55 +1,21 @@
 """Poppler's pdfsig and pyHanko agree with our check on every kind of signed file."""
 
 import asyncio
-import re
-import subprocess
-from datetime import timedelta
 from io import BytesIO
-from pathlib import Path
 
 import pytest
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import async_validate_pdf_signature
 
 from suyton.adapters.documents.signing.allowed_additions import POLICY
-from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.adapters.documents.signing.signer import PadesLevel
+from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
-    APPEARANCES,
     AT,
-    CHAIRMAN,
-    DATED,
-    FIELDS,
-    NUMBER_GIVEN,
-    OFFICE,
-    SECRET,
-    SigningKit,
 )
+from tests.adapters.documents.signing.sealed_papers import GOOD, pdfsig, sealed_at
 from tests.support.not_run import needs_pdfsig, needs_softhsm
 from tests.support.papers.softhsm import PIN
-from tests.support.papers.time_stamps import stamper
-
-
-def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
-    """Sign with a P-256 key and then with an RSA key."""
-    stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
-    at = AT + timedelta(seconds=5)
-    signer = PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at))
-    signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    return signer.sign(numbered, SigningWish(OFFICE, SEAL, AT), SECRET)
-
-
-GOOD = "Signature is Valid."
-
-
-def pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
-    """Return Poppler's report on the signature in each field."""
-    file = folder / "paper.pdf"
-    file.write_bytes(pdf)
-    process = subprocess.run(["pdfsig", "-nocert", str(file)], capture_output=True, text=True, check=False).stdout
-    each = re.finditer(r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", process)
-    return {one["field"]: one["says"] for one in each}
 
 
 @needs_pdfsig

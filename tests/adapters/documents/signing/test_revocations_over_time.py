@@ -10,8 +10,8 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
+from tests.adapters.documents.signing.fetching_service import HOUR, Service
 from tests.adapters.documents.signing.kit import AT
-from tests.adapters.documents.signing.test_fetching import HOUR, Service
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
 

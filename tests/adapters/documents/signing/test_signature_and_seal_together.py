@@ -26,12 +26,7 @@ from tests.adapters.documents.signing.kit import (
     catch_refusal_code,
     render_decision,
 )
-from tests.adapters.documents.signing.test_only_a_signature_is_added import (
-    FREE,
-    signed_in_a_box,
-    signed_outside,
-    with_a_note,
-)
+from tests.adapters.documents.signing.outside_changes import FREE, signed_in_a_box, signed_outside, with_a_note
 
 pytestmark = pytest.mark.slow
 

@@ -17,7 +17,7 @@ from tests.adapters.documents.signing.kit import (
     add_fields_as_released,
     catch_refusal_code,
 )
-from tests.adapters.documents.signing.test_other_readers import GOOD, pdfsig
+from tests.adapters.documents.signing.sealed_papers import GOOD, pdfsig
 from tests.support.not_run import needs_itext, needs_pdfsig
 from tests.support.papers.itext import IText, OwnBox
 from tests.support.papers.pki import government_chain, write_trust

@@ -6,9 +6,11 @@ Those in ``kept_uploads`` were written by LibreOffice; the others are generated 
 import io
 import zipfile
 from collections.abc import Mapping
+from io import BytesIO
 from pathlib import Path
 
 from openpyxl import Workbook
+from PIL import Image
 
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -93,3 +95,9 @@ MACROS = {
     "doc": renamed_inside(read_sample("doc"), "WordDocument", "Macros"),
 }
 """Documents that can run code."""
+
+
+def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
+    file = BytesIO()
+    Image.new(mode, size, colour).save(file, kind, **options)
+    return file.getvalue()

@@ -9,14 +9,9 @@ from PIL import Image
 
 from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
+from tests.adapters.documents.uploads.files import photo
 from tests.factories.held_files import HeldFiles
 from tests.support.papers.plain_papers import build_plain_pdf
-
-
-def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
-    file = BytesIO()
-    Image.new(mode, size, colour).save(file, kind, **options)
-    return file.getvalue()
 
 
 def read(*contents):

@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
-from tests.adapters.persistence.records.test_honouring import UNIT
+from tests.adapters.persistence.records.samples import UNIT
 from tests.adapters.persistence.samples import NOW, STANDING, build_officer, store
 from tests.factories.databases import set_up_province
 

@@ -9,7 +9,7 @@ from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, V
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.nomination.requests import JustifyExcess, Withdraw
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
-from tests.adapters.persistence.cases.test_allowances import FIGHTER, OTHER, UNIT, YEAR, Office
+from tests.adapters.persistence.cases.allowance_office import FIGHTER, OTHER, UNIT, YEAR, Office
 from tests.adapters.persistence.plain_sql import read_column, run_sql
 
 OVER = ExceptionKind.OVER_ALLOWANCE

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from tests.adapters.persistence.cases.test_score_storage import self_scored, with_table
+from tests.adapters.persistence.cases.scored_rounds import self_scored, with_table
 from tests.adapters.persistence.samples import NOW, PAPER, add_to_now, proposed
 from tests.factories.sheets import PROOF
 

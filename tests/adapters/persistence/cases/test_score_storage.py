@@ -6,38 +6,15 @@ from decimal import Decimal
 import pytest
 from sqlalchemy import delete, select, update
 
-from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
-from suyton.domain.authority import Role
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.score_table import FinalSheet, ScoreTable
-from suyton.domain.round.sheets import AdoptSheets, ScoredStep, SubmitSelfSheet
+from suyton.domain.round.score_table import FinalSheet
+from suyton.domain.round.sheets import AdoptSheets
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, apply_request
+from tests.adapters.persistence.cases.scored_rounds import record_table, self_scored, with_table
+from tests.adapters.persistence.samples import LEADER
 from tests.domain.cases import build_rulebook
-from tests.factories.sheets import TABLE, lines, own
-from tests.support.acting import act_of, adopting
-from tests.support.people import person
-
-OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
-
-
-def record_table(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
-    step = apply_request(before, adopting(LEADER, table, "Sửa"), key)
-    database.cases.record_round(step)
-    return step.state
-
-
-def with_table(database: Database) -> BlocRound:
-    opened = samples.opened_round()
-    database.cases.record_round(opened)
-    return record_table(database, opened.state, TABLE, "table")
-
-
-def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
-    """The unit fills its sheet as the one at this place does."""
-    sheet = SubmitSelfSheet(OFFICER, "u0", 1, lines(own(place)))
-    return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), build_rulebook())
+from tests.factories.sheets import TABLE
+from tests.support.acting import act_of
 
 
 def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_holder_id
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import (
     CertificateTaken,
     IdempotencyKeyReused,
@@ -15,12 +15,10 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
+from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR, BOUND, OWN
 from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor
 
-ADMINISTRATOR = build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 ELSEWHERE = build_actor("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
-OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, add_to_now(days=900))
-BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)
 SEAL = BoundCertificate(
     seal_holder_id("bac-kan"), "bac-kan", replace(OWN, fingerprint="b" * 64, subject="CN=UBND"), NOW
 )

@@ -16,7 +16,7 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, Refusa
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.terms import CommendationKind, Unproven
-from tests.adapters.persistence.decisions.test_final_check import FIGHTER, PRAISE, list_codes, read_unmet
+from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_codes, read_unmet
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice

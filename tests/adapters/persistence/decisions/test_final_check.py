@@ -8,7 +8,6 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.domain.audit import UNMET_CONDITIONS_FACT
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.issue import deduct_other_title_prizes, record_numbered_paper, with_recipients
@@ -32,6 +31,7 @@ from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.wording import Wording
+from tests.adapters.persistence.decisions.findings import FIGHTER, OTHER_NAME, PRAISE, list_codes, read_unmet
 from tests.adapters.persistence.racing import race
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
@@ -39,16 +39,10 @@ from tests.factories.people_office import YEAR, PeopleOffice
 from tests.factories.registrar import FILE
 from tests.support.not_run import needs_postgresql
 
-PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter", "Vũ Văn Cường"
-
 
 @pytest.fixture
 def office(sqlite_database):
     return PeopleOffice.open(sqlite_database)
-
-
-def read_unmet(office, case):
-    return office.database.records.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
 
 
 def test_a_granted_deed_is_not_proposed_again_but_an_open_case_stops_no_proposal(office):
@@ -131,10 +125,6 @@ def test_a_units_award_to_somebody_under_discipline_is_noted(office):
     office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
     case = office.done(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
     assert "discipline_period.not_eligible" in read_unmet(office, case)
-
-
-def list_codes(office, case):
-    return [one.code for one in office.database.final_checks.map_findings([case], office.now)[case.id]]
 
 
 def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office):

@@ -11,6 +11,7 @@ from suyton.transparency.proofs import Proof
 from suyton.transparency.tree import HASHES_PER_TILE, ProofFault, check_consistency_proof
 from suyton.transparency.witnessing import WitnessState
 from tests.adapters.persistence import samples
+from tests.adapters.persistence.history.audited_data import EDITED, FIRST, SECOND
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
 from tests.adapters.persistence.signing_walk import to_be_signed
 from tests.factories.databases import LOG_KEYS
@@ -89,8 +90,6 @@ def test_full_tiles_are_stored_and_match_the_audit_log(logged):
     assert [link.chain for link in logged.log.verify_against_checkpoints()] == ["log"]
 
 
-FIRST, SECOND = (f"(SELECT entry_id FROM audit_places WHERE place = {one})" for one in (1, 2))
-EDITED = f"UPDATE audit_entries SET account_name = 'Người khác' WHERE id = {SECOND}"
 DELETED = (f"DELETE FROM audit_entries WHERE id = {FIRST}", "DELETE FROM audit_places WHERE place = 1")
 COLUMNS = (
     "tag, at, account_id, account_name, role, scope_id, stage_from, stage_to, reason, on_behalf_of, "

@@ -1,42 +1,23 @@
 """A province's stored rules apply to new cases in every process; older cases keep their rules."""
 
 from dataclasses import replace
-from datetime import date
 
 import pytest
 
 from suyton.__main__ import run
-from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.domain.errors import RulesMissing, StaleRevision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio
-from suyton.domain.units.organisation import Council, Province
-from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule, TakeBackRule
-from suyton.domain.units.province_procedure import CentreStage
-from suyton.domain.units.province_settings import Centre
-from tests.adapters.persistence.decisions.test_certificates import ADMINISTRATOR
-from tests.adapters.persistence.samples import NOW, store
+from suyton.domain.units.own_rule_requests import TakeBackRule
+from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
+from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, QUORUM, set_by
+from tests.adapters.persistence.samples import store
 from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
-
-PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
-QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
-DAY = SetDay(ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True)
-
-
-def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None) -> None:
-    """Set rules as the service does. ``before`` is a stale state that a slower user saw."""
-    account = Account(ADMINISTRATOR.account_id, "quan-tri", ADMINISTRATOR.name)
-    database.accounts.save_account(account, None)
-    own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
-    council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
-    centre = Centre(PROVINCE, council, CentreStage.STANDING, NOW, rules=own)
-    database.centres.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])
 
 
 def quorum(rulebook: Rulebook) -> Ratio:

@@ -14,7 +14,7 @@ from suyton.domain.nomination.requests import PassAppraisal, TakeBack, Withdraw
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel
 from suyton.domain.rules.own import AwardAdviser, OwnRules
 from suyton.domain.rules.terms import CommendationKind, Station
-from tests.adapters.rules.test_own_awards import CITIZEN
+from tests.adapters.rules.own_awards import CITIZEN
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import UNIT, PeopleOffice
 from tests.fixtures.province import load_rule_packs

@@ -42,10 +42,10 @@ from suyton.domain.units.organisation import Unit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.records.samples import UNIT
 from tests.adapters.persistence.samples import NOW, STANDING, apply_request, build_act, move, store
 from tests.fixtures.province import load_rule_packs
 
-UNIT = "ban-dan-toc"
 CHAIN = f"subject:{UNIT}"
 
 

@@ -8,11 +8,11 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
+from tests.adapters.persistence.records.samples import EXCELLENT
 from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_actor, build_officer
 
 UNIT = "ban-dan-toc"
 OFFICER = build_officer(UNIT)
-EXCELLENT = Rating(2022, RatingLevel.EXCELLENT)
 PAPER = DocumentReference("ef" * 32, 10, "application/pdf", "xep-loai.pdf", "rating")
 CHAIN = f"subject:{UNIT}"
 

@@ -13,7 +13,7 @@ from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compres
 from suyton.domain.units.organisation import Province
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
-from tests.wording.test_wording import AWARDS
+from tests.wording.awards import AWARDS
 
 UNITS = {
     "y-te": "Sở Y tế",

@@ -6,7 +6,7 @@ from openpyxl.styles import Font
 
 from api.features.list_import.preview_building import ROWS_PER_PAGE
 from suyton.adapters.spreadsheets.mapping import TableMapping
-from tests.adapters.spreadsheets.test_formats import save_document
+from tests.adapters.spreadsheets.edited_files import save_document
 from tests.api.features.history_import.history_lists import (
     build_book,
     check_list,

@@ -1,11 +1,11 @@
 """Service accounts, and the events that other systems send through them."""
 
 from collections.abc import AsyncIterator
-from datetime import UTC, datetime
 
 import httpx
 import pytest
 
+from tests.api.accounts.new_accounts import joined
 from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.signing_in import sign_in
@@ -20,20 +20,6 @@ RATING = {"kind": "rating", "content": {"year": 2024, "level": "excellent"}}
 async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         yield client
-
-
-async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: str) -> ApiClient:
-    """Return a client for a service account that the administrator has created."""
-    keeper = await sign_in_client(client, "quan-tri")
-    today = datetime.now(UTC).date().isoformat()
-    person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
-    await keeper.do("/people", person | {"begins_on": today}, 201)
-    link = (await keeper.read(f"/people/{login}/link"))["address"]
-    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
-    assert given.status_code == 201, given.text
-    again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
-    assert read_problem(again) == (409, "link_used")
-    return ApiClient(client, given.json()["token"])
 
 
 @pytest.fixture(scope="module")

@@ -1,23 +1,18 @@
 """Earlier awards are previewed, imported, used and undone, by page and API."""
 
-from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import Any
 
 import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.callers import read_problem, sign_in_client
-from tests.factories.databases import set_up_province
 from tests.factories.history_imports import finish_running_imports
+from tests.pages.features.history_import.importing import ANSWERS, HEADINGS, paste
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import build_app, visit
-from tests.support.invariants import list_violations
 
 pytestmark = pytest.mark.slow
 
-HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
 ROWS = (
     "Bà Nông Thị Huệ|1985|Sở Y tế|2021|CSTĐ cơ sở|12/QĐ-SYT|15/01/2022|Sở Y tế|HTXSNV",
     "NÔNG THỊ HUỆ|1985|Sở Y tế|2021-2022|Chiến sĩ thi đua cơ sở|7/QĐ-SYT||Sở Y tế|",
@@ -26,51 +21,12 @@ ROWS = (
     "Lê Văn An||UBND huyện Ba Bể cũ|2018|Lao động tiên tiến|9/QĐ||UBND huyện Ba Bể|",
     "Sở Y tế|||2022|Bằng khen|88/QĐ-UBND||UBND tỉnh Bắc Kạn|",
 )
-ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
 
 
-def paste(*rows, headings=HEADINGS):
-    return "\n".join((headings, *rows)).replace("|", "\t")
-
-
-@dataclass
-class Site:
-    client: Any
-    office: Any
-    database: Any
-    store: Any
-
-    async def send(self, *rows, **body):
-        """Import the rows to the end, and return the import's status."""
-        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **ANSWERS, **body})
-        finish_running_imports(self.database, self.store)
-        return await self.office.read(f"/history-imports/{import_id}")
-
-    async def undo(self, status):
-        await self.office.do_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
-        finish_running_imports(self.database, self.store)
-        return await self.office.read(f"/history-imports/{status['id']}")
-
-    def find_hue(self):
-        return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
-
-    def check_log(self):
-        assert list(self.database.verifications.verify_log_and_record_heads(self.store)) == []
-        assert list_violations(self.database) == []
-
-
-@pytest.fixture
-async def site(sqlite_database, tmp_path):
-    set_up_province(sqlite_database)
-    app = await build_app(sqlite_database, tmp_path)
-    async with visit(app) as client:
-        yield Site(client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store)
-
-
-async def test_a_list_makes_marked_records_that_eligibility_uses(site):
-    status = await site.send(*ROWS, complete_from=2020, complete_to=2022)
+async def test_a_list_makes_marked_records_that_eligibility_uses(importer):
+    status = await importer.send(*ROWS, complete_from=2020, complete_to=2022)
     assert (status["stage"], status["facts_added"], status["records_created"]) == ("history_imported", 7, 3)
-    hue = await site.office.read(f"/subjects/{site.find_hue().id}")
+    hue = await importer.office.read(f"/subjects/{importer.find_hue().id}")
     assert (hue["subject"]["name"], [one["year"] for one in hue["closed_years"]]) == (
         "Nông Thị Huệ",
         [2022, 2021, 2020],
@@ -78,73 +34,73 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(site):
     assert {(one["standing"], one["content"]["imported_from"]) for one in hue["facts"]} == {
         ("confirmed", status["file_sha256"])
     }
-    due = await site.office.read_list("/prospects", year=2023, unit_id="so-y-te")
+    due = await importer.office.read_list("/prospects", year=2023, unit_id="so-y-te")
     assert any(one["subject_id"] == hue["subject"]["id"] and status["file_sha256"][:8] in one["used"][0] for one in due)
     claim = {"subject_id": hue["subject"]["id"], "award_id": "provincial_emulation_fighter", "year": 2022}
-    assert (await site.office.do("/what-if", claim))["verdict"]["answer"] == "not_eligible"
-    honoured = {one["subject_id"]: one for one in await site.office.read_list("/honours")}["so-y-te"]
+    assert (await importer.office.do("/what-if", claim))["verdict"]["answer"] == "not_eligible"
+    honoured = {one["subject_id"]: one for one in await importer.office.read_list("/honours")}["so-y-te"]
     assert honoured["imported_from"] == {"2022": {"provincial_certificate_of_merit": status["file_sha256"]}}
-    assert (await site.office.read("/statistics", year=2022))["honoured"] == []
-    awards = [(await site.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
+    assert (await importer.office.read("/statistics", year=2022))["honoured"] == []
+    awards = [(await importer.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
     assert awards == [{"Bằng khen – Đại học Huế": 1}, {"Thầy thuốc Ưu tú": 1}]
     to_review = f"/history-imports/{status['id']}/records-to-review"
-    apart, unplaced = await site.office.read_list(to_review)
-    cursor = (await site.office.read(to_review, page_size=1))["next_cursor"]
-    assert await site.office.read(to_review, page_size=1, cursor=cursor) == {"items": [unplaced], "next_cursor": ""}
-    assert await site.office.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
+    apart, unplaced = await importer.office.read_list(to_review)
+    cursor = (await importer.office.read(to_review, page_size=1))["next_cursor"]
+    assert await importer.office.read(to_review, page_size=1, cursor=cursor) == {"items": [unplaced], "next_cursor": ""}
+    assert await importer.office.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
-    site.check_log()
+    importer.check_log()
 
 
-async def test_the_exceptions_name_the_imported_file_and_both_joined_records(site):
-    status = await site.send(*ROWS)
-    apart, _ = await site.office.read_list(f"/history-imports/{status['id']}/records-to-review")
-    one, other, records = apart["subject"], apart["namesake"], site.database.subject_records
+async def test_the_exceptions_name_the_imported_file_and_both_joined_records(importer):
+    status = await importer.send(*ROWS)
+    apart, _ = await importer.office.read_list(f"/history-imports/{status['id']}/records-to-review")
+    one, other, records = apart["subject"], apart["namesake"], importer.database.subject_records
     records.join(
-        one["id"], other["id"], "Một người", site.database.accounts.get_actor("so-noi-vu"), "k", datetime.now(UTC)
+        one["id"], other["id"], "Một người", importer.database.accounts.get_actor("so-noi-vu"), "k", datetime.now(UTC)
     )
-    joined, imported = await site.office.read_list("/exceptions")
+    joined, imported = await importer.office.read_list("/exceptions")
     assert (joined["name"], joined["other_record_name"]) == (one["name"], other["name"])
-    assert imported["name"] == site.database.history_imports.get_progress(status["id"]).case.file.name
-    await sign_in(site.client, "kiem-toan")
+    assert imported["name"] == importer.database.history_imports.get_progress(status["id"]).case.file.name
+    await sign_in(importer.client, "kiem-toan")
     for url in ("/exceptions", "/exceptions.csv"):
-        text = (await site.client.get(url)).text
+        text = (await importer.client.get(url)).text
         assert f": {imported['name']}" in text
         assert f"{other['name']} ({other['id']})" in text
 
 
-async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(site):
+async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(importer):
     body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
-    first = {"id": (await site.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
-    assert read_problem(await site.office.act("/history-imports", body)) == (409, "history_import_running")
-    finish_running_imports(site.database, site.store)
-    hue, records = site.find_hue(), site.database.subject_records
+    first = {"id": (await importer.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
+    assert read_problem(await importer.office.act("/history-imports", body)) == (409, "history_import_running")
+    finish_running_imports(importer.database, importer.store)
+    hue, records = importer.find_hue(), importer.database.subject_records
     struck = records.file(hue.id).facts[0]
-    await site.office.do(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
-    repeated = await site.send(*reversed(ROWS))
+    await importer.office.do(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
+    repeated = await importer.send(*reversed(ROWS))
     assert repeated["facts_added"] == 0
-    await site.undo(repeated)
-    overlapping = await site.send(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
+    await importer.undo(repeated)
+    overlapping = await importer.send(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
     assert (overlapping["facts_added"], overlapping["records_created"]) == (2, 0)
-    await site.undo(overlapping)
+    await importer.undo(overlapping)
 
-    undone = await site.undo(first)
+    undone = await importer.undo(first)
     assert (undone["stage"], undone["records_removed"]) == ("history_undone", 2)
     used = records.file(hue.id)
     assert ({fact.standing for fact in used.facts}, used.closed_years) == ({"struck"}, ())
-    assert read_problem(await site.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (
+    assert read_problem(await importer.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (
         409,
         "wrong_stage",
     )
-    again = await site.send(*ROWS)
+    again = await importer.send(*ROWS)
     assert (again["facts_added"], again["records_created"]) == (7, 2)
-    site.check_log()
+    importer.check_log()
 
 
-async def test_only_the_standing_body_imports_and_units_read_only_their_own_records(site):
-    status = await site.send(*ROWS)
-    unit, auditor = [await sign_in_client(site.client, login) for login in ("so-y-te", "kiem-toan")]
+async def test_only_the_standing_body_imports_and_units_read_only_their_own_records(importer):
+    status = await importer.send(*ROWS)
+    unit, auditor = [await sign_in_client(importer.client, login) for login in ("so-y-te", "kiem-toan")]
     for caller in (unit, auditor):
         for path in ("/history-imports", "/history-imports/preview"):
             assert read_problem(await caller.act(path, {"pasted": paste(*ROWS)})) == (403, "not_authorised")
@@ -167,14 +123,14 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
         ("Nông Thị Huệ|1985|Sở Y tế|2021|||||Hoàn thành tốt", "I3: This year already has another rating"),
     ],
 )
-async def test_a_wrong_cell_is_named_and_nothing_is_imported(site, row, error):
+async def test_a_wrong_cell_is_named_and_nothing_is_imported(importer, row, error):
     body = {"pasted": paste(ROWS[0], row)}
-    assert (await site.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
-    assert read_problem(await site.office.act("/history-imports", body)) == (422, "list_faulty")
+    assert (await importer.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
+    assert read_problem(await importer.office.act("/history-imports", body)) == (422, "list_faulty")
 
 
-async def test_a_workbook_is_imported_and_undone_on_the_page(site):
-    client = site.client
+async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
+    client = importer.client
     await sign_in(client, "so-noi-vu")
     for path in ("/honours", "/prospects"):
         assert 'href="/history-imports"' in (await client.get(path)).text
@@ -196,45 +152,45 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(site):
     assert second.headers["location"].startswith(here)
     running = await client.get(here)
     assert ("<progress" in running.text, "refresh" in running.headers) == (True, True)
-    finish_running_imports(site.database, site.store)
-    [progress] = site.database.history_imports.list_imports("bac-kan")
-    [_, unplaced] = site.database.history_imports.list_records_to_review(progress.case, 0, 9)
+    finish_running_imports(importer.database, importer.store)
+    [progress] = importer.database.history_imports.list_imports("bac-kan")
+    [_, unplaced] = importer.database.history_imports.list_records_to_review(progress.case, 0, 9)
     marked = here, f"/subjects/{unplaced.subject.id}", "/prospects?unit_id=so-y-te&year=2023"
     for path in marked:
         assert f"đã nhập #{progress.case.file.sha256[:8]}" in (await client.get(path)).text, path
     assert "Thầy thuốc Ưu tú" in (await client.get("/statistics?year=2020")).text
     form = (await open_page(client, here)).form("undo_history_import")
     assert (await client.post(form.action, data=form.untouched | {"reason": "Gửi nhầm"})).status_code == 303
-    finish_running_imports(site.database, site.store)
+    finish_running_imports(importer.database, importer.store)
     assert "Đã hoàn tác" in (await client.get(here)).text
     assert (await client.get("/history")).status_code == 200
 
 
-async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_its_row_names(site):
-    await site.send(*(f"Trần Văn Nam||Trạm {place}, Sở Y tế|2020|LĐTT||||" for place in ("Một", "Hai")))
-    records = site.database.subject_records
+async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_its_row_names(importer):
+    await importer.send(*(f"Trần Văn Nam||Trạm {place}, Sở Y tế|2020|LĐTT||||" for place in ("Một", "Hai")))
+    records = importer.database.subject_records
     ids = {one.workplace: one.id for one in records.subjects_of("so-y-te")}
     kept, duplicate = ids["Trạm Một"], ids["Trạm Hai"]
-    await site.office.do(f"/subjects/{kept}/joining", {"earlier_id": duplicate, "reason": "Một người"})
+    await importer.office.do(f"/subjects/{kept}/joining", {"earlier_id": duplicate, "reason": "Một người"})
     row = "Trần Văn Nam||Trạm Hai, Sở Y tế|2021|LĐTT|9/QĐ|||"
-    assert [(await site.send(row, complete_from=2021, complete_to=2021))["facts_added"] for _ in range(2)] == [1, 0]
-    await site.office.do(f"/subjects/{kept}/parting", {"reason": "Hai người"})
+    assert [(await importer.send(row, complete_from=2021, complete_to=2021))["facts_added"] for _ in range(2)] == [1, 0]
+    await importer.office.do(f"/subjects/{kept}/parting", {"reason": "Hai người"})
     assert [[one.year for one in records.record(id_).honours] for id_ in (kept, duplicate)] == [[2020], [2021, 2020]]
     assert [records.record(id_).known_years for id_ in (kept, duplicate)] == [set(), {2021}]
 
 
-async def test_an_undo_leaves_what_a_later_list_has_too_as_that_lists(site):
+async def test_an_undo_leaves_what_a_later_list_has_too_as_that_lists(importer):
     rows = [f"Nông Thị Huệ|1985|Sở Y tế|{year}|LĐTT||||" for year in (2019, 2020, 2021)]
-    first = await site.send(*rows, complete_from=2019, complete_to=2021)
-    records, hue = site.database.subject_records, site.find_hue()
+    first = await importer.send(*rows, complete_from=2019, complete_to=2021)
+    records, hue = importer.database.subject_records, importer.find_hue()
     wrong = next(fact for fact in records.file(hue.id).facts if fact.year == 2020)
-    later = await site.send(*rows[1:], complete_from=2021, complete_to=2021)
-    await site.office.do(f"/subjects/{hue.id}/facts/{wrong.id}/strike", {"reason": "Ghi nhầm"})
-    await site.undo(first)
+    later = await importer.send(*rows[1:], complete_from=2021, complete_to=2021)
+    await importer.office.do(f"/subjects/{hue.id}/facts/{wrong.id}/strike", {"reason": "Ghi nhầm"})
+    await importer.undo(first)
     record = records.record(hue.id)
     assert [(one.year, one.imported_from) for one in record.honours] == [(2021, later["file_sha256"])]
     assert record.known_years == {2021}
-    site.check_log()
-    undone = await site.undo(later)
+    importer.check_log()
+    undone = await importer.undo(later)
     assert (undone["facts_added"], records.record(hue.id).honours, records.file(hue.id).closed_years) == (1, (), ())
-    site.check_log()
+    importer.check_log()

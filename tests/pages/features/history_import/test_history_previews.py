@@ -17,7 +17,7 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
 from tests.factories.history_imports import finish_running_imports
-from tests.pages.features.history_import.test_history_import import paste, site  # noqa: F401 (a fixture)
+from tests.pages.features.history_import.importing import paste
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
@@ -36,21 +36,21 @@ def describe_guesses(preview):
     return {one["field"]: (one["guess"], one["is_remembered"]) for one in preview["questions"]}
 
 
-async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_undone(site):  # noqa: F811
+async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_undone(importer):
     answers = {"award": {"Loại A": "advanced_worker"}, "unit": {"Sở Y tế": "so-tai-chinh"}}
     mapping = {"tables": [{"columns": {"B": "-", "F": "decision_number"}}], "answers": answers}
-    status = await site.send(pasted=paste_list_of("SỞ Y TẾ"), mapping=mapping)
+    status = await importer.send(pasted=paste_list_of("SỞ Y TẾ"), mapping=mapping)
 
-    own = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    own = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
     assert describe_guesses(own) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
     columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in own["tables"][0]["columns"]}
     assert (columns["B"], columns["F"]) == (("birth", False), ("decision_number", True))
     assert "chosen for an earlier list: F “Mục”" in own["warnings"][1]  # the first says that it is imported already
 
-    other = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ XÂY DỰNG")})
+    other = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ XÂY DỰNG")})
     assert describe_guesses(other) == {"award": ("", False), "unit": ("so-xay-dung", False)}
-    await site.undo(status)
-    after = await site.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    await importer.undo(status)
+    after = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
     assert describe_guesses(after)["award"] == ("", False)
 
 
@@ -58,14 +58,14 @@ def list_long_rows(count):
     return [f"Hà Văn Tư|{1948 + number % 70}|LĐTT" for number in range(count)]
 
 
-async def test_every_row_of_a_long_list_can_be_found(site):  # noqa: F811
+async def test_every_row_of_a_long_list_can_be_found(importer):
     rows = [*list_long_rows(150), *["Lê Văn An|2020|Không xét"] * 130]
     body = {"pasted": paste(*rows, headings="Họ và tên|Năm|Danh hiệu")}
 
     async def list_numbers(**wanted):
-        return [row["number"] for row in (await site.office.do(PREVIEW, body | wanted))["tables"][0]["rows"]]
+        return [row["number"] for row in (await importer.office.do(PREVIEW, body | wanted))["tables"][0]["rows"]]
 
-    preview = await site.office.do(PREVIEW, body)
+    preview = await importer.office.do(PREVIEW, body)
     assert (preview["pages"], preview["row_counts"]["known"], preview["row_counts"]["skipped"]) == (3, 80, 130)
     assert await list_numbers(show="known") == list(range(72, 152))
     assert await list_numbers(show="skipped", page=2) == list(range(252, 282))
@@ -74,74 +74,74 @@ async def test_every_row_of_a_long_list_can_be_found(site):  # noqa: F811
     assert (await list_numbers())[-1] == 282
 
 
-async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_progress(site, monkeypatch):  # noqa: F811
+async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_progress(importer, monkeypatch):
     may_begin, check = threading.Event(), history_import.check_in_own_process
     monkeypatch.setattr(running_checks, "WAIT_SECONDS", 0)
     monkeypatch.setattr(history_import, "check_in_own_process", lambda *args: may_begin.wait() and check(*args))
     monkeypatch.delattr(history_import, "check_history_list")
-    await sign_in(site.client, "so-noi-vu")
-    form = (await open_page(site.client, "/history-imports")).form("import_history")
+    await sign_in(importer.client, "so-noi-vu")
+    form = (await open_page(importer.client, "/history-imports")).form("import_history")
     file = "cu.tsv", paste(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
     try:
-        answer = await site.client.post(
+        answer = await importer.client.post(
             form.action, data=form.untouched | {"review": "first"}, files={"paper:history_list": file}
         )
-        page = await site.client.get(answer.headers["location"])
+        page = await importer.client.get(answer.headers["location"])
     finally:
         may_begin.set()
     assert ("<progress" in page.text, "refresh" in page.headers) == (True, True)
     async with asyncio.timeout(120):
         while "refresh" in page.headers:
             await asyncio.sleep(0.5)
-            page = await site.client.get(answer.headers["location"])
+            page = await importer.client.get(answer.headers["location"])
     form = read_page(page.text).form("import_history")
     assert "Thêm 70 khen thưởng" in form.text
-    assert (await site.client.post(form.action, data=form.untouched)).status_code == 303
-    finish_running_imports(site.database, site.store)
-    assert site.database.history_imports.list_imports("bac-kan")[0].facts_added == 70
+    assert (await importer.client.post(form.action, data=form.untouched)).status_code == 303
+    finish_running_imports(importer.database, importer.store)
+    assert importer.database.history_imports.list_imports("bac-kan")[0].facts_added == 70
 
 
-def import_as_version_1_1_did(site, text):  # noqa: F811
+def import_as_version_1_1_did(importer, text):
     """Store two women as one, without their births, as the reader of 1.1.0 did."""
     lan = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Hoàng Thị Lan", "")
     people = {2023: lan, 2024: lan, 2025: replace(lan, name="Lê Văn An")}
-    store_import(site, text, [HistoryRow(who, (Honour("advanced_worker", year),)) for year, who in people.items()])
+    store_import(importer, text, [HistoryRow(who, (Honour("advanced_worker", year),)) for year, who in people.items()])
 
 
-def store_import(site, text, rows):  # noqa: F811
-    imports, province = site.database.history_imports, site.database.records.get_province("bac-kan")
+def store_import(importer, text, rows):
+    imports, province = importer.database.history_imports, importer.database.records.get_province("bac-kan")
     batches = encode_batches(imports.plan_import(rows, province.standing_body_id, range(0)).changes)
-    file = site.store.put(BytesIO(text.encode()), "text/plain", "danh-sach.txt", "history_list")
-    act = Act("old", site.database.accounts.get_actor("so-noi-vu"), datetime.now(UTC))
-    imports.start_import("h-old", province, file, batches, site.store, act)
-    finish_running_imports(site.database, site.store)
+    file = importer.store.put(BytesIO(text.encode()), "text/plain", "danh-sach.txt", "history_list")
+    act = Act("old", importer.database.accounts.get_actor("so-noi-vu"), datetime.now(UTC))
+    imports.start_import("h-old", province, file, batches, importer.store, act)
+    finish_running_imports(importer.database, importer.store)
 
 
-async def test_an_earlier_import_is_read_again_compared_undone_and_imported_again(site):  # noqa: F811
+async def test_an_earlier_import_is_read_again_compared_undone_and_imported_again(importer):
     people = "Hoàng Thị Lan|16/04/75|Sở Y tế|2023", "Hoàng Thị Lan|15/08/90|Sở Y tế|2024", "Lê Văn An||Sở Y tế|2025"
-    import_as_version_1_1_did(site, paste(*(f"{one}|LĐTT||||" for one in people)))
-    differences = (await site.office.do(PREVIEW, {"again": "h-old"}))["differences"]
+    import_as_version_1_1_did(importer, paste(*(f"{one}|LĐTT||||" for one in people)))
+    differences = (await importer.office.do(PREVIEW, {"again": "h-old"}))["differences"]
     assert [(one["label"][:4], "1990" in one["names"], one["names"][-4:]) for one in differences] == [
         ("In t", False, "2023"),
         ("In t", False, "2024"),
         ("Read", False, "2023"),
         ("Read", True, "2024"),
     ]
-    await sign_in(site.client, "so-noi-vu")
+    await sign_in(importer.client, "so-noi-vu")
     again = "/history-imports?again=h-old"
-    assert again in (await site.client.get("/history-imports/h-old")).text
-    assert "hãy hoàn tác lần nhập trước" in (await site.client.get(again)).text
+    assert again in (await importer.client.get("/history-imports/h-old")).text
+    assert "hãy hoàn tác lần nhập trước" in (await importer.client.get(again)).text
 
-    await site.undo({"id": "h-old"})
-    form = (await open_page(site.client, again)).form("import_history")
-    assert (await site.client.post(form.action, data=form.untouched)).status_code == 303
-    finish_running_imports(site.database, site.store)
-    newest = site.database.history_imports.list_imports("bac-kan")[0]
+    await importer.undo({"id": "h-old"})
+    form = (await open_page(importer.client, again)).form("import_history")
+    assert (await importer.client.post(form.action, data=form.untouched)).status_code == 303
+    finish_running_imports(importer.database, importer.store)
+    newest = importer.database.history_imports.list_imports("bac-kan")[0]
     assert newest.records_created == 3
-    assert (await site.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
+    assert (await importer.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
 
 
-async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(site):  # noqa: F811
+async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(importer):
     pasted = paste(
         "Lê Văn An, Sở Y tế|2011|Bằng khen|QĐ 12 của Tòa án tối cao",
         "Lê Văn Ba, Sở Y tế|2011|LĐTT|QĐ 13 của Trạm Nà Pài",
@@ -160,54 +160,54 @@ async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_
         ("so-y-te", "Hà Văn Năm"): worker,
     }
     people = {SubjectIdentity(unit, SubjectKind.INDIVIDUAL, name, ""): one for (unit, name), one in stored.items()}
-    store_import(site, pasted, [HistoryRow(who, (one,)) for who, one in people.items()])
+    store_import(importer, pasted, [HistoryRow(who, (one,)) for who, one in people.items()])
     kept = "Bằng khen – Tòa án tối cao"
     body = {"pasted": pasted, "mapping": {"answers": {"award": {kept: kept}}}}
 
-    preview = await site.office.do(PREVIEW, body)
+    preview = await importer.office.do(PREVIEW, body)
     assert "undo it first" in preview["warnings"][0]
     assert [(one["label"][:4], one["names"].split()[2]) for one in preview["differences"]] == [
         *((label, name) for name in ("An", "Ba", "Nhàn") for label in ("In t", "Read")),
         *(("Read", "Nhàn"), ("In t", "Tư"), ("Read", "Tư")),
     ]
     assert preview["differences"][3]["names"].endswith("13, Trạm Nà Pài")
-    assert "Lê Văn An" in (await site.office.do(PREVIEW, {"again": "h-old"}))["differences"][0]["names"]
+    assert "Lê Văn An" in (await importer.office.do(PREVIEW, {"again": "h-old"}))["differences"][0]["names"]
 
-    await site.undo({"id": "h-old"})
-    assert (await site.office.do(PREVIEW, body))["differences"] is None
-    assert (await site.send(**body))["records_created"] == 6
-    preview = await site.office.do(PREVIEW, body)
+    await importer.undo({"id": "h-old"})
+    assert (await importer.office.do(PREVIEW, body))["differences"] is None
+    assert (await importer.send(**body))["records_created"] == 6
+    preview = await importer.office.do(PREVIEW, body)
     assert (preview["differences"], "undo it first" in str(preview["warnings"])) == ([], False)
 
 
-async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(site):  # noqa: F811
+async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(importer):
     pasted = paste("Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu")
     mapping = {"tables": [{"columns": {"B": "birth"}}]}
-    status = await site.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
-    differences = (await site.office.do(PREVIEW, {"again": status["id"]}))["differences"]
+    status = await importer.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
+    differences = (await importer.office.do(PREVIEW, {"again": status["id"]}))["differences"]
     assert ("2019–2020" in differences[0]["names"], "16/04/1975" in differences[1]["names"]) == (True, True)
-    await sign_in(site.client, "so-noi-vu")
-    form = (await open_page(site.client, f"/history-imports?again={status['id']}")).form("import_history")
+    await sign_in(importer.client, "so-noi-vu")
+    form = (await open_page(importer.client, f"/history-imports?again={status['id']}")).form("import_history")
     assert (form.untouched["complete_from"], form.untouched["complete_to"]) == (["2019"], ["2020"])
 
 
-async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(site):  # noqa: F811
+async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(importer):
     pasted = paste("Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu")
     body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
-    rows = (await site.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
+    rows = (await importer.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
     assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]
 
 
-async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(site):  # noqa: F811
+async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(importer):
     rows = (f"Lò Thanh Long|Sở Y tế|2023|Sổ điện tử|{scope}" for scope in ("Cấp cơ sở", "Cấp tỉnh"))
-    status = await site.send(pasted=paste(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận"))
-    records = site.database.subject_records
+    status = await importer.send(pasted=paste(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận"))
+    records = importer.database.subject_records
     _, person = records.subjects_of("so-y-te")
     assert sorted(one.scope for one in records.record(person.id).initiatives) == ["grassroots", "provincial"]
-    assert (await site.office.do(PREVIEW, {"again": status["id"]}))["differences"] == []
-    await sign_in(site.client, "so-y-te")
+    assert (await importer.office.do(PREVIEW, {"again": status["id"]}))["differences"] == []
+    await sign_in(importer.client, "so-y-te")
     award = {"year": "2024", "award_id": "provincial_emulation_fighter", "kind": "merit"}
-    page = await site.client.get(
+    page = await importer.client.get(
         "/proposals", params=award | {"unit_id": "so-y-te", "subject_kind": "individual", "subject_name": person.name}
     )
     assert page.text.count('name="initiatives"') == 1

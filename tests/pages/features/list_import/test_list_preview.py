@@ -3,10 +3,10 @@
 import docx
 import pytest
 
+from tests.adapters.spreadsheets.edited_files import save_document, set_xls_flags
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.adapters.spreadsheets.test_formats import save_document, set_xls_flags
 from tests.api.callers import API, read_problem, sign_in_client
-from tests.pages.features.list_import.test_proposal_lists import UNIT, Proposed
+from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in

@@ -5,8 +5,8 @@ from playwright.async_api import expect
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.fixtures.browser import window
+from tests.pages.live_service import UNIT, Person
 from tests.pages.signing_in import enter
-from tests.pages.test_every_role_in_turn import UNIT, Person, site  # noqa: F401 (a fixture)
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -28,8 +28,8 @@ async def preview_twelve(page):
     await expect(page.locator("#answer")).to_have_text("12 người, 3 dòng cần chọn")
 
 
-async def test_twelve_people_fit_in_1200_pixels_and_are_answered_in_their_rows(browser, site):  # noqa: F811
-    async with window(browser, site.base_url, width=1366, height=768) as page:
+async def test_twelve_people_fit_in_1200_pixels_and_are_answered_in_their_rows(browser, live_site):
+    async with window(browser, live_site.base_url, width=1366, height=768) as page:
         await preview_twelve(page)
         assert (await page.locator("html").bounding_box())["height"] <= 1200
         for position in range(3):
@@ -38,7 +38,7 @@ async def test_twelve_people_fit_in_1200_pixels_and_are_answered_in_their_rows(b
         await expect(page.locator("#answer")).to_have_text("12 người, không cần chọn thêm")
 
 
-async def test_the_preview_is_accessible_on_a_phone(browser, site):  # noqa: F811
-    async with window(browser, site.base_url, width=360, script=True) as page:
+async def test_the_preview_is_accessible_on_a_phone(browser, live_site):
+    async with window(browser, live_site.base_url, width=360, script=True) as page:
         await preview_twelve(page)
         await Person(page).check_page()

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Callable
 from io import BytesIO
-from typing import Any
 
 import httpx
 import pytest
@@ -11,41 +10,20 @@ from fastapi import FastAPI
 from openpyxl import load_workbook
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
-from suyton.domain.nomination.requests import Propose
 from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
 from tests.pages.files import saved
 from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
-from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
-from workflows.messages import NominationCase
 
 pytestmark = pytest.mark.slow
 
-UNIT = "so-xay-dung"
 LIST = "/proposals/list?kind=merit"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 FIGHTER = "Chiến sĩ thi đua cấp tỉnh"
 NAMES = [f"Nguyễn Văn {initial}{rhyme}" for initial in "BCHLMNSV" for rhyme in ("an", "ao", "inh", "ong", "ung")]
-
-
-class Proposed(RecordedActs):
-    """Records the proposals that it gets, and checks them against the database."""
-
-    def __init__(self, app: FastAPI) -> None:
-        super().__init__()
-        self._openings = app.state.container.acts.openings
-        self.sent: dict[str, tuple[Any, ...]] = {}
-
-    def build_nomination_case(self, request: Propose, candidature: Candidature) -> NominationCase:
-        built: NominationCase = self._openings.build_nomination_case(request, candidature)
-        return built
-
-    def _record(self, key: str, *args: Any) -> Any:
-        self.sent[args[2].subject_name] = args
-        return super()._record(key, *args)
 
 
 @pytest.fixture

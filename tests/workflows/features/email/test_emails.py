@@ -2,14 +2,11 @@
 
 import asyncio
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
-from email import message_from_bytes, policy
-from email.message import EmailMessage
 
 import pytest
 from aiosmtpd.controller import Controller
-from aiosmtpd.smtp import SMTP, Envelope, Session
 from temporalio.client import Client
 
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
@@ -21,53 +18,18 @@ from suyton.domain.email_preferences import EmailFrequency, EmailPreferences
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import DismissPerson
 from suyton.domain.task import Task
-from suyton.ports import MailUnavailable, Notice
+from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.organisation.test_own_rules import DAY, set_by
+from tests.adapters.persistence.organisation.own_rules import DAY, set_by
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
+from tests.workflows.features.email.mail import LONG_AGO, PUBLIC, UNIT, Received, opt_in_and_notify
 from worker import build_worker
 from workflows.features.email import EmailWorkflow
 
 pytestmark = pytest.mark.slow
-
-PUBLIC = "https://thidua.example.vn"
-UNIT = "ban-dan-toc"
-LONG_AGO = datetime(2026, 1, 1, tzinfo=UTC)
-
-
-@dataclass
-class Received:
-    """An SMTP handler that stores what arrives, and refuses some addresses as their names say."""
-
-    letters: list[EmailMessage] = field(default_factory=list)
-    seen: set[str] = field(default_factory=set)
-    refusals: dict[str, str] = field(default_factory=dict)
-
-    async def handle_RCPT(  # noqa: N802 (aiosmtpd's name)
-        self, server: SMTP, session: Session, envelope: Envelope, address: str, _: list[str]
-    ) -> str:
-        if address.startswith("gone"):
-            return "550 no such mailbox"
-        if refusal := self.refusals.get(address):
-            return refusal
-        if address.startswith("grey") and address not in self.seen:
-            self.seen.add(address)
-            return "450 4.2.0 greylisted"
-        envelope.rcpt_tos.append(address)
-        return "250 OK"
-
-    async def handle_DATA(self, server: SMTP, session: Session, envelope: Envelope) -> str:  # noqa: N802
-        if envelope.rcpt_tos[0].startswith("full"):
-            return "552 5.2.2 mailbox full"
-        content = envelope.original_content or b""
-        assert content.isascii(), "not every server takes 8BITMIME"
-        message = message_from_bytes(content, policy=policy.default)
-        assert isinstance(message, EmailMessage)
-        self.letters.append(message)
-        return "250 OK"
 
 
 @pytest.fixture
@@ -88,17 +50,6 @@ def mailbox(received: Received) -> Iterator[SmtpServer]:
     server.start()
     yield SmtpServer(f"smtp://127.0.0.1:{server.port}", "thidua@example.vn")
     server.stop()
-
-
-def opt_in_and_notify(database: Database, login: str, address: str) -> None:
-    """Opt somebody in to e-mails, and give them a notice that contains a reason."""
-    database.letters.save_preferences(EmailPreferences(login, address, "vi", LONG_AGO))
-    facts = {"unit": "Ban Dân tộc", "award": "provincial_emulation_flag", "reason": "bí mật"}
-    notice = Notice(
-        f"n-{login}", Role.UNIT_OFFICER, login, "nomination:x", "nomination_withdrawn",
-        datetime.now(UTC), facts=facts,
-    )  # fmt: skip
-    database.cases.notify(notice)
 
 
 async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, mailbox, received):

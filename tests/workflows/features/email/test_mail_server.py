@@ -22,7 +22,7 @@ from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import NO_SERVER, build_test_settings
-from tests.workflows.features.email.test_emails import PUBLIC, UNIT, Received, opt_in_and_notify
+from tests.workflows.features.email.mail import PUBLIC, UNIT, Received, opt_in_and_notify
 
 pytestmark = pytest.mark.slow
 

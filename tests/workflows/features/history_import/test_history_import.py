@@ -1,19 +1,15 @@
 """An import of earlier awards outlives its worker, and writes each batch once."""
 
 from datetime import UTC, datetime
-from io import BytesIO
 from threading import Event
 
 import pytest
 from sqlalchemy import func, select, update
 
 from api.features.history_import.starter import HistoryImportStarter
-from suyton.adapters.features.history_import.store import encode_batches
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.demo.earlier_years import invent_history
 from suyton.domain.features.history_import import plan as history_plan
-from suyton.domain.procedure import Act
 from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
@@ -21,6 +17,7 @@ from tests.fixtures.province import actor, province_file
 from tests.support.invariants import list_violations
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.waiting import wait_until
+from tests.workflows.features.history_import.imports import start_import
 from worker import build_worker
 from workflows.base import options
 
@@ -32,17 +29,6 @@ BATCHES = 6
 @pytest.fixture(autouse=True)
 def one_record_per_batch(monkeypatch):
     monkeypatch.setattr(history_plan, "ROWS_PER_BATCH", 1)
-
-
-def start_import(database, store, import_id):
-    """Start an import of three units with one person each, and return the number of its facts."""
-    demo, imports = province_file(), database.history_imports
-    rows = invent_history(demo.units[:3], 2022, 1)
-    plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
-    file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")
-    act = Act(import_id, actor("so-noi-vu"), datetime.now(UTC))
-    imports.start_import(import_id, demo.province, file, encode_batches(plan.changes), store, act)
-    return sum(len(row.facts) for row in rows)
 
 
 def count_rows(database, row, *conditions):

@@ -33,7 +33,7 @@ from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.servers.receiver import Receiver
 from tests.support.waiting import wait_until
-from tests.workflows.features.history_import.test_history_import import start_import
+from tests.workflows.features.history_import.imports import start_import
 from worker import build_worker
 from workflows.features.webhooks import SubscriptionWorkflow
 

@@ -1,0 +1,50 @@
+"""Sign and seal papers at each PAdES level, and read their signatures with Poppler."""
+
+import re
+import subprocess
+from datetime import timedelta
+from pathlib import Path
+
+from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
+
+from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
+from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from tests.adapters.documents.signing.kit import (
+    APPEARANCES,
+    AT,
+    CHAIRMAN,
+    DATED,
+    FIELDS,
+    NUMBER_GIVEN,
+    OFFICE,
+    SECRET,
+    SigningKit,
+)
+from tests.support.papers.time_stamps import TimeStamps, stamper
+
+
+def signer_of(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> PadesSigner:
+    stamper = RequestsHTTPTimeStamper(authority.url)
+    return PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper)
+
+
+def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
+    """Sign with a P-256 key and then with an RSA key."""
+    stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
+    at = AT + timedelta(seconds=5)
+    signer = PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at))
+    signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
+    return signer.sign(numbered, SigningWish(OFFICE, SEAL, AT), SECRET)
+
+
+GOOD = "Signature is Valid."
+
+
+def pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
+    """Return Poppler's report on the signature in each field."""
+    file = folder / "paper.pdf"
+    file.write_bytes(pdf)
+    process = subprocess.run(["pdfsig", "-nocert", str(file)], capture_output=True, text=True, check=False).stdout
+    each = re.finditer(r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", process)
+    return {one["field"]: one["says"] for one in each}

@@ -1,0 +1,107 @@
+"""An office that sets allowances and nominates against them."""
+
+from dataclasses import replace
+
+from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
+from suyton.adapters.persistence.transactions import Transactions
+from suyton.adapters.rules import RulePacks
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.requests import IssueOnPaper
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import Propose, TakeBack
+from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.units.own_rule_requests import SetAllowance
+from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_settings import Centre
+from tests.factories.blanks import blank_nomination, pack_of
+from tests.factories.registrar import FILE, PAPER, Registrar
+
+A = NominationAct
+FIGHTER, GRASSROOTS, WORKER = "provincial_emulation_fighter", "grassroots_emulation_fighter", "advanced_worker"
+UNIT, OTHER = "so-y-te", "ban-dan-toc"
+PER_UNIT = {"per": AllowanceScope.UNIT, "if_exceeded": IfExceeded.REFUSE}
+YEAR = 2026
+
+
+class Office(Registrar):
+    def act(self, *args):
+        """Check the stored excesses after the last act, and refresh them. So every test tries them too."""
+        self.refresh_excesses()
+        return super().act(*args)
+
+    def refresh_excesses(self):
+        with Transactions(self.database.engine).open_read_session() as session:
+            assert list(find_wrong_excess_rows(session)) == []
+        self.database.order.assign_and_get_last_position()
+        self.database.excesses.refresh()
+
+    def use_rules(self, award_id="", **terms):
+        own = OwnRules()
+        if terms:
+            request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
+            own = request.apply_to_own_rules(own).state
+        self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(YEAR)
+        self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
+
+    def set_allowance(self, number, **terms):
+        """Set the fighters' allowance as the rules page does."""
+        admin, records = self.actor("quan-tri"), self.database.records
+        request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
+        own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.act(admin)
+        council = records.get_council("hoi-dong-tdkt")
+        centre = Centre(records.get_province("bac-kan"), council, CentreStage.STANDING, act.at, rules=own)
+        self.database.centres.apply_request(centre, request, act.key, act.at, self.rulebook)
+        self.use_rules(FIGHTER, number=number, **PER_UNIT | terms)
+
+    def award(self, case, number):
+        grant = self.decision(f"d{number}", (case,))
+        case = self.process(case, A.PLACE_ON_DECISION, decision_id=grant.id)
+        self.issue_on_paper(grant, number)
+        return self.process(case, A.AWARD)
+
+    def build_proposal(self, name, award_id=FIGHTER, unit_id=UNIT, reason="", **fields):
+        kind, rule = fields.get("kind", CommendationKind.MERIT), self.rulebook.award(award_id)
+        person = {"subject_id": name, "subject_name": name, "subject_kind": SubjectKind.INDIVIDUAL}
+        known = {"id": f"{award_id}.{name}", "route": rule.route(kind, within=True), "round_id": "", "bloc_id": ""}
+        draft = blank_nomination(
+            f"{YEAR}.", unit_id, award_id, self.now, **person | known | pack_of(self.rulebook) | fields
+        )
+        draft = self.database.cases.nomination(draft.id) or draft
+        dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, draft.ground_id))
+        request = Propose(self.actor(unit_id), "Thành tích", dossier, allowance_reason=reason)
+        return request.validate_and_apply(draft, self.act(request.actor), self.rulebook)
+
+    def propose(self, *args, **fields) -> Nomination:
+        return self.record_and_reload(self.build_proposal(*args, **fields))
+
+    def by_office(self, case, request_class, *args):
+        return self.done(case, request_class(self.actor("so-noi-vu"), *args))
+
+    def by_unit(self, case, request_class, *args):
+        return self.done(case, request_class(self.actor(case.unit_id), *args))
+
+    def undo(self, case):
+        return self.by_office(case, TakeBack, "", self.database.cases.nomination_before(case))
+
+    def recommend(self, case, sitting_id):
+        return self.process(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
+
+    def issue_on_paper(self, draft, number):
+        assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
+        today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        return self.done(draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment))
+
+    def list_used_and_allowed(self, case):
+        return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
+
+    def list_excesses(self):
+        found = self.database.excesses.list_cases_over_allowance(YEAR)
+        return [(one.case.id, one.case.allowance_reason and one.case.allowance_reason.text) for one in found]
+
+    def list_violations(self):
+        found = self.database.consistency.find_violations()
+        return [one.subject for one in found if one.invariant is Invariant.WITHIN_ALLOWANCE]

@@ -1,0 +1,9 @@
+"""A signer's certificate, and the administrator who binds it."""
+
+from suyton.domain.authority import Role
+from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor
+
+ADMINISTRATOR = build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, add_to_now(days=900))
+BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)

@@ -1,0 +1,13 @@
+"""Read what the final check found about a nomination."""
+
+from suyton.domain.audit import UNMET_CONDITIONS_FACT
+
+PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter", "Vũ Văn Cường"
+
+
+def read_unmet(office, case):
+    return office.database.records.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
+
+
+def list_codes(office, case):
+    return [one.code for one in office.database.final_checks.map_findings([case], office.now)[case.id]]

@@ -1,0 +1,28 @@
+"""Sample rules of a province's own, and a function that stores them."""
+
+from datetime import date
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.units.organisation import Council, Province
+from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule
+from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_settings import Centre
+from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
+from tests.adapters.persistence.samples import NOW
+from tests.fixtures.province import load_rule_packs
+
+PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
+QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
+DAY = SetDay(ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True)
+
+
+def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None) -> None:
+    """Set rules as the service does. ``before`` is a stale state that a slower user saw."""
+    account = Account(ADMINISTRATOR.account_id, "quan-tri", ADMINISTRATOR.name)
+    database.accounts.save_account(account, None)
+    own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
+    council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
+    centre = Centre(PROVINCE, council, CentreStage.STANDING, NOW, rules=own)
+    database.centres.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])

@@ -1,0 +1,38 @@
+"""The columns of a list of people, and workbooks written with openpyxl."""
+
+from collections.abc import Callable
+from io import BytesIO
+
+from openpyxl import Workbook
+
+from suyton.adapters.spreadsheets.list_format import Column
+
+PEOPLE = [
+    Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
+    Column(
+        "award",
+        "Hình thức khen thưởng",
+        choices={
+            "Lao động tiên tiến": "advanced_worker",
+            "Chiến sĩ thi đua cơ sở": "grassroots_emulation_fighter",
+            "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh": "provincial_certificate_of_merit",
+        },
+        is_needed=True,
+    ),
+    Column("deed", "Thành tích"),
+]
+
+
+def written(fill: Callable[[Workbook], object]) -> bytes:
+    book, out = Workbook(), BytesIO()
+    fill(book)
+    book.save(out)
+    return out.getvalue()
+
+
+def table(*rows: list[object]) -> bytes:
+    def fill(book: Workbook) -> None:
+        for row in rows:
+            book.worksheets[0].append(row)
+
+    return written(fill)

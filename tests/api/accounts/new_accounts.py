@@ -1,0 +1,21 @@
+"""Create a service account, and a client for it."""
+
+from datetime import UTC, datetime
+
+import httpx
+
+from tests.api.callers import API, ApiClient, read_problem, sign_in_client
+
+
+async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: str) -> ApiClient:
+    """Return a client for a service account that the administrator has created."""
+    keeper = await sign_in_client(client, "quan-tri")
+    today = datetime.now(UTC).date().isoformat()
+    person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
+    await keeper.do("/people", person | {"begins_on": today}, 201)
+    link = (await keeper.read(f"/people/{login}/link"))["address"]
+    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
+    assert given.status_code == 201, given.text
+    again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
+    assert read_problem(again) == (409, "link_used")
+    return ApiClient(client, given.json()["token"])

@@ -1,0 +1,13 @@
+"""Enter certificates through the API."""
+
+from tests.api.callers import make_unique_key
+
+
+async def enter(keeper, *files):
+    for content in files:
+        answer = await keeper.client.post(
+            "/api/v1/certificates/authorities",
+            files={"file": ("ca.cer", content)},
+            headers=keeper.headers | {"Idempotency-Key": make_unique_key()},
+        )
+        assert answer.status_code == 201, answer.text

@@ -1,0 +1,18 @@
+"""Propose nominations through the API, and read their stage."""
+
+import httpx
+
+from tests.api.callers import sign_in_client
+from tests.fixtures.service import Service
+
+UNITS = ("so-khoa-hoc", "bao-hiem")
+
+
+async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
+    """A case that lies before the standing body at once."""
+    unit = await sign_in_client(caller, unit_id)
+    return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
+
+
+def stage_of(service: Service, case: str) -> str:
+    return service.database.records.get_nomination(case).stage

@@ -1,0 +1,21 @@
+"""A counted round and a concluded sitting, for the tests of their outcomes."""
+
+from dataclasses import replace
+
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.sitting.procedure import SittingStage
+from tests.domain.cases import award_rule, build_nomination, build_round, build_rulebook, sitting
+
+ROUND = build_round(RoundStage.COUNTED)
+SITTING = sitting(SittingStage.CONCLUDED)
+RULES = build_rulebook(award_rule())
+S = NominationStage
+LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
+ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
+
+
+def of_one(result: LineResult) -> Tally:
+    line = TallyLine(build_nomination().id, "A", build_nomination().award_id, 2, 1, 0, 2, result)
+    return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))

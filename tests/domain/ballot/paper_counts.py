@@ -1,0 +1,20 @@
+"""A sitting before and after its paper count is entered."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.requests import EnterPaperCount
+from tests.domain.cases import NOW, apply_request, build_actor, build_document, sitting
+
+SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDING_OFFICER)
+CONVENED = sitting(SittingStage.CONVENED)
+ITEM = CONVENED.agenda[0].nomination_id
+CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
+PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
+ENTRY = EnterPaperCount(
+    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM, 13, 1, 1),), PRESENT, 1, build_document("x")
+)
+ENTERED = apply_request(CONVENED, ENTRY).state

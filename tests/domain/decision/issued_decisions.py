@@ -1,0 +1,22 @@
+"""An issued decision, and later decisions that change it."""
+
+from dataclasses import replace
+from datetime import date
+
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
+from tests.domain.cases import build_document, decision
+
+ISSUED = replace(
+    decision(DecisionStage.ISSUED),
+    number="05/QĐ-UBND",
+    dated_on=date(2024, 1, 5),
+    code="7K3M9QXT24ND",
+    issued_paper=build_document("issued"),
+)
+FIRST, SECOND = ISSUED.recipients
+
+
+def change(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
+    named = tuple(one for one in ISSUED.recipients if one.nomination_id in names)
+    return replace(ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage)

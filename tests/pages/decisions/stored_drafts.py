@@ -1,0 +1,55 @@
+"""Store draft decisions and change cases directly in the database."""
+
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from suyton.domain.decision.decision import build_recipients
+from suyton.domain.decision.requests import Draft
+from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.rules.terms import SubjectKind
+from tests.factories.blanks import MERIT, blank_decision
+
+SIGNER = "pho-chu-tich"
+
+
+def change_state(registrar, row_type, case_id, **changes):
+    with Session(registrar.database.engine) as session, session.begin():
+        row = session.get(row_type, case_id)
+        row.state = replace(row.state, **changes)
+
+
+HUONG = "Nguyễn Thị Hương"
+FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
+
+
+def store_draft(registrar, decision_id, people):
+    """Store a draft for people of one unit, each given as name, post and citation."""
+    entry = registrar.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
+    like = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    cases = [
+        replace(
+            like,
+            id=f"{decision_id}-{nth}",
+            revision=1,
+            stage=NominationStage.AWAITING_DECISION,
+            subject_kind=SubjectKind.INDIVIDUAL,
+            subject_id=f"{decision_id}-person-{nth}",
+            subject_name=name,
+            particulars=Particulars(post=post),
+            last_act=None,
+        )
+        for nth, (name, post, _) in enumerate(people, 1)
+    ]
+    for case in cases:
+        registrar.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
+    recipients = tuple(
+        replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
+    )
+    blank = blank_decision(
+        decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,
+        signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
+    )  # fmt: skip
+    return registrar.done(blank, Draft(registrar.actor("so-noi-vu")))

@@ -1,0 +1,16 @@
+"""An application over a new province, to import earlier awards into."""
+
+import pytest
+
+from tests.api.callers import sign_in_client
+from tests.factories.databases import set_up_province
+from tests.pages.features.history_import.importing import Site
+from tests.support.in_process import build_app, visit
+
+
+@pytest.fixture
+async def importer(sqlite_database, tmp_path):
+    set_up_province(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path)
+    async with visit(app) as client:
+        yield Site(client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store)

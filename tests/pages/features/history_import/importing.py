@@ -1,0 +1,40 @@
+"""Paste lists of earlier awards, import them and undo the imports."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from tests.factories.history_imports import finish_running_imports
+from tests.support.invariants import list_violations
+
+HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
+ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
+
+
+def paste(*rows, headings=HEADINGS):
+    return "\n".join((headings, *rows)).replace("|", "\t")
+
+
+@dataclass
+class Site:
+    client: Any
+    office: Any
+    database: Any
+    store: Any
+
+    async def send(self, *rows, **body):
+        """Import the rows to the end, and return the import's status."""
+        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **ANSWERS, **body})
+        finish_running_imports(self.database, self.store)
+        return await self.office.read(f"/history-imports/{import_id}")
+
+    async def undo(self, status):
+        await self.office.do_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
+        finish_running_imports(self.database, self.store)
+        return await self.office.read(f"/history-imports/{status['id']}")
+
+    def find_hue(self):
+        return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
+
+    def check_log(self):
+        assert list(self.database.verifications.verify_log_and_record_heads(self.store)) == []
+        assert list_violations(self.database) == []

@@ -1,0 +1,16 @@
+"""The URL of a sample nomination, and the text of a page as one person sees it."""
+
+import httpx
+
+from tests.pages.signing_in import sign_in
+
+
+async def text(visitor: httpx.AsyncClient, login: str, url: str) -> str:
+    await sign_in(visitor, login)
+    answer = await visitor.get(url)
+    assert answer.status_code == 200
+    return answer.text
+
+
+ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+CASE = f"/nominations/{ID}"

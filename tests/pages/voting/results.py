@@ -1,0 +1,17 @@
+"""Pass the results of a vote on to its nominations."""
+
+from dataclasses import replace
+
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+
+
+def pass_on_results(registrar, acts):
+    for nomination_id, list_act in acts:
+        case, act = (
+            registrar.database.records.get_nomination(nomination_id),
+            registrar.act(SYSTEM_ACTOR, list_act.reason),
+        )
+        registrar.record_and_reload(
+            record_act_from_other_case(case, list_act, replace(act, key=list_act.key), registrar.rulebook)
+        )

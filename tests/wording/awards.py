@@ -1,0 +1,5 @@
+"""The awards of all rule packs."""
+
+from tests.fixtures.province import load_rule_packs
+
+AWARDS = [award for pack in load_rule_packs().packs() for award in pack.awards]
