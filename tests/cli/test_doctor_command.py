@@ -22,7 +22,7 @@ from tests.adapters.persistence import samples
 from tests.support.servers.small_servers import closed_address, serving_text
 from tests.support.tampering import corrupt_page, tamper
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

@@ -60,12 +60,12 @@ async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
 def own_pages(page: PageRead) -> list[str]:
     """Links to pages of this site; papers are files, and the front door leads back to the tasks.
 
-    The pages of each pack are the same for everyone, and walked once in ``test_rules_pages``.
+    The pages of each pack are the same for everyone, and walked once in ``test_rules_pages``. `/docs` is Swagger UI.
     """
     plain = {urldefrag(link).url for link in page.links}
     return sorted(
         link
-        for link in plain - {"", "/"}
+        for link in plain - {"", "/", "/docs"}
         if "/papers/" not in link
         and not link.startswith(("/rules/", "/api/"))
         and not re.match("/provinces/.+/drafts/", link)

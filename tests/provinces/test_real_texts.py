@@ -10,7 +10,7 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.provinces.province import PASSING, YEAR, get_id
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600)]
 
 UNIT = "so-y-te"
 

@@ -14,7 +14,7 @@ from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
 from tests.support.invariants import assert_invariants_hold
 from tests.support.not_run import needs_postgresql
 
-pytestmark = [pytest.mark.slow, pytest.mark.longest]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
 
 def played(paths: Mapping[str, Path]) -> Iterator[Any]:

@@ -20,7 +20,7 @@ from tests.support.papers.paper_sources import rendered_papers
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 from tests.support.waiting import wait_until
 
-pytestmark = [pytest.mark.slow, pytest.mark.longest]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
 WHY = {"reason": "Ghi nhầm dự thảo"}
 PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
@@ -193,9 +193,10 @@ async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site
 
 async def test_the_signer_is_notified_of_what_is_entered_in_her_name(office):
     draft, (case,) = await office.draft("Lý Văn Chín")
-    number = int((await office.issue(draft))["number"].partition("/")[0])
+    issued = await office.issue(draft)
+    number = int(issued["number"].partition("/")[0])
     assert "entered_in_your_name" in await office.notices(office.signer, draft)
-    other_signer = {"number": number, "signed_on": day(), "signer_id": "chu-tich", **WHY}
+    other_signer = {"number": number, "signed_on": issued["dated_on"], "signer_id": "chu-tich", **WHY}
     await do_act(office.clerk, f"{draft}/paper-original/correction", other_signer)
     assert "other_signer_entered" in await office.notices(office.signer, draft)
     assert await office.notices(office.chairman, draft) == ["entry_in_your_name_corrected"]

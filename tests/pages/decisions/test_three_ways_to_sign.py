@@ -41,7 +41,7 @@ from tests.support.papers.paper_office import photograph
 from tests.support.papers.pki import Authority, Issued, government_chain, write_keys
 from tests.support.papers.poppler import sign_with_poppler
 
-pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]
 
 PROVINCE, COUNCIL = "tinh-son-ha", "tinh-son-ha-hoi-dong"
 UNITS = {"so-y-te": "Sở Y tế", "so-xay-dung": "Sở Xây dựng", "so-tu-phap": "Sở Tư pháp"}

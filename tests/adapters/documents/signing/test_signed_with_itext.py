@@ -22,7 +22,7 @@ from tests.support.not_run import needs_itext, needs_pdfsig
 from tests.support.papers.itext import IText, OwnBox
 from tests.support.papers.pki import government_chain, write_trust
 
-pytestmark = needs_itext
+pytestmark = [needs_itext, pytest.mark.exhaustive]
 
 KEY, FIELD, ON_PLACE, ELSEWHERE, INVISIBLE = WAYS = (
     "key in the service",

@@ -30,6 +30,7 @@ def services(postgres_url: str) -> Iterator[tuple[Transactions, ...]]:
 
 @needs_postgresql
 @pytest.mark.timeout(120)
+@pytest.mark.exhaustive
 def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
     def take(thread: int) -> list[int]:
         given = []
