@@ -61,7 +61,7 @@ class RenameUnit(OnUnit):
     short_name: Text = ""
     endpoint = Endpoint("/names", "Enter a unit's new name", name="rename", schema="NewName", status=201)
     example = FoundUnit.example | {"valid_from": "2025-03-01"}
-    refusals = _CHANGE_REFUSALS
+    refusals = [*_CHANGE_REFUSALS]
 
 
 class RespellUnit(OnUnit):

@@ -157,7 +157,7 @@ class HandInSigned(Sign):
 
     endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
     example = {"document": example_file("signed_paper", "quyet-dinh-da-ky.pdf")}
-    refusals = SIGNED_FILE_REFUSALS
+    refusals = [*SIGNED_FILE_REFUSALS]
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Allow any member of the office to hand in the signed file."""
