@@ -29,7 +29,7 @@ pytest_plugins = [
     "tests.fixtures.tokens",
     "tests.fixtures.itext",
     "tests.fixtures.logs",
-    "tests.fixtures.made_once",
+    "tests.fixtures.cheap_setup",
 ]
 pytest.register_assert_rewrite(*pytest_plugins)  # before one of them imports another
 
