@@ -18,7 +18,7 @@ from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 from tests.support.tampering import corrupt_page
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from suyton.__main__ import run
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

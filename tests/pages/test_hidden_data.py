@@ -256,7 +256,7 @@ NOTED = "Đơn tố cáo của ông Y"
 """What the office notes of the hold for itself."""
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 async def test_what_is_on_a_units_record_is_not_disclosed_to_its_bloc(visitor, populated):
     body = populated.actor("so-noi-vu")
     case = populated.database.records.get_nomination(HELD)

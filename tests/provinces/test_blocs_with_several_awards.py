@@ -8,7 +8,7 @@ from tests.fixtures.province import province_file
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 YEAR = 2024
 

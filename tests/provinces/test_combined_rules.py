@@ -8,7 +8,7 @@ from tests.pages.files import text_of
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.mark.timeout(600)

@@ -8,7 +8,7 @@ from tests.provinces.province import YEAR, get_id
 from tests.support.papers.plain_papers import SECRET
 
 FIGHTER = "provincial_emulation_fighter"
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600), pytest.mark.parametrize("rule_file", ["hung-yen"])]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600), pytest.mark.parametrize("rule_file", ["hung-yen"])]
 
 
 async def bring_to_council(province, name, award_id=FIGHTER):

@@ -43,6 +43,14 @@ def test_no_invariant_breaks_in_a_short_run_on_sqlite():
     assert simulate("--seed=1", "--steps=200") >= 50
 
 
+@needs_postgresql
+@pytest.mark.longest
+@pytest.mark.timeout(900)
+def test_no_invariant_breaks_in_a_short_run_on_postgresql():
+    assert simulate("--seed=3", "--steps=150", "--database=postgresql") >= 40
+
+
+@pytest.mark.exhaustive
 @pytest.mark.longest
 @needs_postgresql
 @pytest.mark.timeout(1800)

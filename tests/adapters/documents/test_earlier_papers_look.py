@@ -7,7 +7,7 @@ from tests.adapters.documents.pictures import assert_matches_reference
 from tests.adapters.documents.samples import AS_MARKUP, render_paper, sample_pdf
 from tests.papers.earlier import EARLIER
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 TOLD = {
     "bloc_minutes": (

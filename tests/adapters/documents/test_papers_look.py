@@ -188,6 +188,7 @@ def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock()
     assert lines[5].startswith("Quyết định số"), "the merit has three lines"
 
 
+@pytest.mark.exhaustive
 @each_reader
 @settings(max_examples=30)
 @given(names=st.lists(NAMES, min_size=1, max_size=8), taken_apart=st.booleans())

@@ -3,6 +3,8 @@
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from tests.adapters.documents.samples import sample_pdf
 from tests.support.binaries import verapdf
 from tests.support.not_run import needs_verapdf
@@ -11,6 +13,7 @@ LOOKED_AT = ("decision_with_mixed_list", "certificate", "money_table", "notice_o
 BEFORE = ("council_minutes", "submission_letter", "achievement_report")
 
 
+@pytest.mark.exhaustive
 @needs_verapdf
 def test_every_paper_may_go_to_the_archive(kit, tmp_path):
     """All papers are checked in one run, because veraPDF starts slowly."""

@@ -20,7 +20,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import race
 from tests.adapters.persistence.samples import NOW, build_officer
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 # Without a quorum rule, so that the box is opened however early the closing comes.
 RULE = AwardBallotRule(samples.FLAG, replace(samples.RULE, quorum=Ratio(0, 1)))

@@ -18,7 +18,7 @@ from tests.adapters.persistence.plain_sql import read_column
 from tests.adapters.persistence.samples import NOW, build_officer
 from tests.support.tampering import copy_of, put_back, tamper
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 NOMINATION = samples.new_nomination().chain
 

@@ -74,6 +74,7 @@ async def test_every_row_of_a_long_list_can_be_found(importer):
     assert (await list_numbers())[-1] == 282
 
 
+@pytest.mark.exhaustive
 async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_progress(importer, monkeypatch):
     may_begin, check = threading.Event(), history_import.check_in_own_process
     monkeypatch.setattr(running_checks, "WAIT_SECONDS", 0)
