@@ -16,6 +16,7 @@ run: .venv/runtime ## Start the service on this machine, with demo data, and pri
 	@$(BIN)/suyton serve --port $(PORT)
 
 try: .venv/test ## Run the changed tests and the architecture tests, up to the first failure
+	@git rev-parse --verify --quiet main >/dev/null || { echo "make try compares with the branch main, which is missing."; exit 1; }
 	$(TESTS) --exitfirst $(CHANGED_TESTS) tests/architecture
 
 test: .venv/test ## Run all but the slow tests; needs only Python

@@ -80,7 +80,7 @@ ROUTERS = (
     statistics.router,
     subscriptions.router,
 )
-"""The routers, in the order in which the OpenAPI document lists them."""
+"""In the order of the OpenAPI document. The forms come first, because they share their paths with JSON routes."""
 
 api_router = APIRouter(prefix=API_PREFIX)
 for router in ROUTERS:
