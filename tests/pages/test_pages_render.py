@@ -68,7 +68,7 @@ def own_pages(page: PageRead) -> list[str]:
         for link in plain - {"", "/", "/docs"}
         if "/papers/" not in link
         and not link.startswith(("/rules/", "/api/"))
-        and not re.match("/provinces/.+/drafts/", link)
+        and not re.match("/provinces/.+/(drafts/|archive/package)", link)
         and not re.search(r"\.(xlsx|csv|pdf|json)\b", link)
     )
 
