@@ -39,7 +39,7 @@ async def send_in_bulk(caller, login, act, case, typed):
 
 async def test_a_units_decision_may_precede_its_nomination_but_not_the_achievement(caller):
     unit = await sign_in_client(caller, UNIT)
-    case = await propose_worker(unit, "Lê Văn An", achieved_from=f"{LAST_YEAR}-03-01")
+    case = await propose_worker(unit, "Lường Văn Ánh", achieved_from=f"{LAST_YEAR}-03-01")
     path, number = f"/nominations/{case}/unit-decision", {"number": "12/QĐ-SKHCN"}
     for day, refusal in (
         (f"{LAST_YEAR - 20}-12-20", "day_before_award_year"),
@@ -51,7 +51,7 @@ async def test_a_units_decision_may_precede_its_nomination_but_not_the_achieveme
 
 
 async def test_a_units_decision_for_many_has_the_same_check(caller, service):
-    case = await propose_worker(await sign_in_client(caller, UNIT), "Ma Thị Bình")
+    case = await propose_worker(await sign_in_client(caller, UNIT), "Mã Thị Bích")
     typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
     page = await send_in_bulk(caller, UNIT, "record_unit_decision", case, typed)
     assert f"Ngày 20/12/{LAST_YEAR - 1} ở trước năm xét khen thưởng {LAST_YEAR}" in page
