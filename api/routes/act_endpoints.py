@@ -5,7 +5,7 @@ the result is the same as this:
 
     @router.post("/{nomination_id}/withdrawal", name="withdraw")
     async def withdraw(nomination_id: str, body: NominationWithdraw, caller: SignedIn, key: IdempotencyKey, ...):
-        return await container.acts.perform_act(nomination_id, key, Withdraw(caller.actor, reason=body.reason))
+        return await acts.perform_act(nomination_id, key, Withdraw(caller.actor, reason=body.reason))
 """
 
 import re
@@ -43,7 +43,7 @@ from api.schemas.fields import (
 from api.schemas.request_bodies import Explained
 from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
-from api.web.container import AppContainer
+from api.web.container import ActsDep
 from api.web.field_descriptions import SOURCE_CLASSES
 from api.web.route_docs import DATABASE_ACT_ERRORS, WORKFLOW_ACT_ERRORS, Error, ResponseDocs, describe
 from api.web.routing import API_PREFIX
@@ -89,7 +89,7 @@ def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
         response: Response,
         caller: SignedIn,
         key: IdempotencyKey,
-        container: AppContainer,
+        acts: ActsDep,
         expected_revision: ExpectedRevision = None,
         **inputs: Any,
     ) -> Receipt:
@@ -97,13 +97,13 @@ def _add_act_route(router: APIRouter, request_class: AnyRequest) -> None:
         request = request_class(caller.actor, expected_revision=expected_revision, **values)
         if endpoint.status == 201:
             response.headers["Location"] = f"{API_PREFIX}{router.prefix}/{quote(inputs[case_id])}"
-        return await container.acts.perform_act(inputs[case_id], key, request)
+        return await acts.perform_act(inputs[case_id], key, request)
 
     path = f"/{{{case_id}}}{request_class.endpoint.path}"
     _set_handler_signature(handle, request_class, path)
     name, responses = (
         endpoint.name or get_request_name(request_class),
-        _describe_responses(request_class, errors.CaseChanged),
+        _describe_responses(request_class, endpoint.status, errors.CaseChanged),
     )
     router.post(path, name=name, summary=endpoint.summary, status_code=endpoint.status, responses=responses)(handle)
 
@@ -124,17 +124,17 @@ def add_case_creation_route(
     """
 
     async def handle(
-        response: Response, caller: SignedIn, key: IdempotencyKey, container: AppContainer, **inputs: Any
+        response: Response, caller: SignedIn, key: IdempotencyKey, acts: ActsDep, **inputs: Any
     ) -> Receipt:
         values = read_act_fields(kind, inputs)
         request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
-        receipt = await service(container.acts)(caller.actor, key, request)
+        receipt = await service(acts)(caller.actor, key, request)
         response.headers["Location"] = API_PREFIX + router.prefix + location.format(quote(receipt.id))
         return receipt
 
     _set_handler_signature(handle, kind, kind.endpoint.path, schema_name)
     name = name or get_request_name(_get_request_class(kind))
-    endpoint, responses = kind.endpoint, _describe_responses(kind)
+    endpoint, responses = kind.endpoint, _describe_responses(kind, 201)
     router.post(endpoint.path, name=name, summary=endpoint.summary, status_code=201, responses=responses)(handle)
 
 
@@ -161,7 +161,7 @@ def _get_request_class(act_class: ActClass) -> AnyRequest:
     return act_class.first_act if issubclass(act_class, Opening) else act_class
 
 
-def _describe_responses(act_class: ActClass, *more: Error) -> ResponseDocs:
+def _describe_responses(act_class: ActClass, status: int, *more: Error) -> ResponseDocs:
     """Describe an act by an example receipt, its own refusals, and those that its procedure and its fields imply."""
     request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
@@ -176,7 +176,7 @@ def _describe_responses(act_class: ActClass, *more: Error) -> ResponseDocs:
     noun = get_case_type_name(request.procedure)
     receipt = examples.example_receipt(f"{noun}:{CASE_TYPES[noun].example_id}", rows[0].tag, stage)
     common = (*WORKFLOW_ACT_ERRORS, *more) if issubclass(request, Request) else DATABASE_ACT_ERRORS
-    return describe(receipt, *common, *refusals)
+    return describe(receipt, *common, *refusals, status=status)
 
 
 # --- the body ------------------------------------------------------------------------------------

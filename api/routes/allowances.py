@@ -13,7 +13,7 @@ from api.services.queries import allowances
 from api.services.queries.allowances import AllowanceStatus, CaseOverAllowance
 from api.services.visibility import get_unredacted_nomination
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import ActsDep, DatabaseDep, RecordsDep, RulebooksDep
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -40,11 +40,11 @@ _OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _ST
     responses=describe_list(_STATUS, errors.Unknown),
 )
 def list_nomination_allowances(
-    nomination_id: str, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
+    nomination_id: str, visibility: CallerVisibility, records: RecordsDep, database: DatabaseDep, page: OptionalPage
 ) -> Listed[AllowanceStatus]:
     """List the allowances that apply to a nomination, and their use. For its unit and the central offices."""
-    case = get_unredacted_nomination(container.records, visibility, nomination_id)
-    return cut_page(allowances.list_case_allowances(container.database, visibility, case), page)
+    case = get_unredacted_nomination(records, visibility, nomination_id)
+    return cut_page(allowances.list_case_allowances(database, visibility, case), page)
 
 
 @router.post(
@@ -60,12 +60,14 @@ def list_nomination_allowances(
         errors.Unknown,
     ),
 )
-def preview_allowances(wanted: Proposal, caller: SignedIn, container: AppContainer) -> Listed[AllowanceStatus]:
+def preview_allowances(
+    wanted: Proposal, caller: SignedIn, acts: ActsDep, database: DatabaseDep
+) -> Listed[AllowanceStatus]:
     """List the allowances that a proposal would use. This changes nothing, and the dossier is optional."""
-    draft = container.acts.openings.preview_nomination(
+    draft = acts.openings.preview_nomination(
         caller.actor, wanted.to_candidature(), wanted.summary, unsaid=wanted.list_omitted_fields()
     )
-    return Listed(items=allowances.list_draft_allowances(container.database, draft))
+    return Listed(items=allowances.list_draft_allowances(database, draft))
 
 
 @router.get("/allowances/exceeded", summary="Nominations over an allowance", responses=describe_list(_OVER))
@@ -73,10 +75,11 @@ def list_cases_over_allowance(
     caller: SignedIn,
     province_id: CallerProvince,
     visibility: CallerVisibility,
-    container: AppContainer,
+    rulebooks: RulebooksDep,
+    database: DatabaseDep,
     page: OptionalPage,
     year: Annotated[int | None, Query(ge=1, le=9000, description="Left out: the year under review.")] = None,
 ) -> Listed[CaseOverAllowance]:
     """List the nominations that are over an allowance, with the reason if one was given. A unit sees its own."""
-    year = get_year_or_default(caller, province_id, container, year)  # its released range of years is wider
-    return cut_page(allowances.list_cases_over_allowance(container.database, visibility, year), page)
+    year = get_year_or_default(caller, province_id, rulebooks, year)  # its released range of years is wider
+    return cut_page(allowances.list_cases_over_allowance(database, visibility, year), page)

@@ -89,4 +89,4 @@ async def propose_with_uploads(
             raise RequestInvalid(**{"body.dossier": str(error)}) from None
         papers = [await container.store_upload(one, kind, caller.account.id, caller.at) for kind, one in files]
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
-    return await propose_nomination(proposal, caller, key, response, container)
+    return await propose_nomination(proposal, caller, key, response, container.acts)

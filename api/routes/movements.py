@@ -8,7 +8,7 @@ from api.routes.query_params import AsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import DatabaseDep
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain.movement.movement import REQUESTS, LaunchMovement, Movement
@@ -17,9 +17,9 @@ router = APIRouter(prefix="/movements", tags=["movements"], route_class=JsonRout
 
 
 @router.get("", summary="The movements", responses=describe_list(examples.MOVEMENT))
-def list_movements(caller: SignedIn, container: AppContainer, on: AsOf, page: OptionalPage) -> Listed[Movement]:
+def list_movements(caller: SignedIn, database: DatabaseDep, on: AsOf, page: OptionalPage) -> Listed[Movement]:
     """List all movements, latest end date first."""
-    return cut_page(container.database.movements.list_movements(on), page)
+    return cut_page(database.movements.list_movements(on), page)
 
 
 add_case_creation_route(

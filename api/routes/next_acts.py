@@ -12,7 +12,7 @@ from api.schemas.responses import TaskShown
 from api.services.queries.next_steps import NextStep, list_steps_of_caller
 from api.web.act_links import ActLink, ActLinks, Links
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import RecordsDep
 from suyton.adapters.persistence.case_queries import StoredCase
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
@@ -50,30 +50,30 @@ CaseT = TypeVar("CaseT", bound=WithNextActs)
 
 
 @dataclass(frozen=True)
-class CaseResponses:
-    """Builds the response for one case that the caller may read."""
+class NextActs:
+    """Finds the acts that the caller can do next on a case."""
 
     caller: SignedIn
-    container: AppContainer
+    records: RecordsDep
     visibility: CallerVisibility
     links: Links
     on: AsOf
 
-    def add_next_acts(self, response_class: type[CaseT], case: StoredCase) -> CaseT:
+    def add_to_case(self, response_class: type[CaseT], case: StoredCase) -> CaseT:
         caller, steps = self.caller, []
         if self.on is None and not caller.reads_only:
-            steps = list_steps_of_caller(self.container.records, self.visibility, case, caller.actor, caller.at)
+            steps = list_steps_of_caller(self.records, self.visibility, case, caller.actor, caller.at)
         return build_from_attributes(response_class, case, next_acts=self.links.list_acts(steps))
 
 
-async def _get_case_responses(
-    caller: SignedIn, container: AppContainer, visibility: CallerVisibility, links: Links, on: AsOf
-) -> CaseResponses:
+async def _get_next_acts(
+    caller: SignedIn, records: RecordsDep, visibility: CallerVisibility, links: Links, on: AsOf
+) -> NextActs:
     # Async, so that FastAPI does not run it in the thread pool.
-    return CaseResponses(caller, container, visibility, links, on)
+    return NextActs(caller, records, visibility, links, on)
 
 
-Responses = Annotated[CaseResponses, Depends(_get_case_responses)]
+NextActsDep = Annotated[NextActs, Depends(_get_next_acts)]
 
 
 def add_links_to_tasks(links: ActLinks, tasks: Iterable[TaskShown]) -> list[TaskShown]:

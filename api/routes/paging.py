@@ -1,4 +1,8 @@
-"""Paging of the JSON API's collections: each takes ``cursor`` and ``page_size``."""
+"""Paging of the JSON API's collections: each takes ``cursor`` and ``page_size``.
+
+A list that can grow long takes `RequestedPage`, and the database cuts the page. A short list takes `OptionalPage`: it
+is read whole, and `cut_page` cuts it only if the caller asks for a page.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -37,6 +41,9 @@ PageSize = Annotated[int, Depends(choose_page_size)]
 class PageParams:
     limit: PageSize
     cursor: Cursor = ""
+
+
+RequestedPage = Annotated[PageParams, Depends()]
 
 
 @dataclass(frozen=True)

@@ -9,8 +9,8 @@ from starlette.concurrency import run_in_threadpool
 
 from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
 from api.routes.next_acts import add_links_to_tasks
-from api.routes.paging import OptionalPage, cut_page
-from api.routes.query_params import CallerVisibility, RequestedPage
+from api.routes.paging import OptionalPage, RequestedPage, cut_page
+from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.schemas.responses import Listed, TaskShown
@@ -18,7 +18,7 @@ from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
-from api.web.container import AppContainer, Container, get_app_container
+from api.web.container import AppContainer, Container, DatabaseDep, RecordsDep, RulebooksDep, get_app_container
 from api.web.invalid_requests import build_validation_error
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
@@ -51,7 +51,7 @@ async def _authenticate_by_password(request: Request, credentials: SignIn | Prog
     name="open_session",
     summary="Sign in with a browser's session",
     status_code=201,
-    responses=describe(_SESSION, *PASSWORD_SIGN_IN_ERRORS),
+    responses=describe(_SESSION, *PASSWORD_SIGN_IN_ERRORS, status=201),
 )
 async def sign_in_with_session(
     body: SignIn, request: Request, response: Response, container: AppContainer
@@ -88,7 +88,7 @@ def get_current_user(caller: SignedIn) -> Me:
     name="issue_token",
     summary="Get a token for a program",
     status_code=201,
-    responses=describe(_TOKEN, *PASSWORD_SIGN_IN_ERRORS),
+    responses=describe(_TOKEN, *PASSWORD_SIGN_IN_ERRORS, status=201),
 )
 async def issue_api_token(
     body: ProgramSignIn, request: Request, response: Response, container: AppContainer
@@ -118,7 +118,7 @@ def _issue_api_token_for_account(
     name="join_program",
     summary="Get the token of a program with its own account",
     status_code=201,
-    responses=describe(_TOKEN, errors.LinkUsed),
+    responses=describe(_TOKEN, errors.LinkUsed, status=201),
 )
 def redeem_link_for_api_token(body: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
@@ -131,27 +131,29 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
 
 
 @router.get("/tokens", name="tokens", summary="My tokens", responses=describe_list(examples.TOKEN))
-def list_own_api_tokens(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[TokenInfo]:
+def list_own_api_tokens(caller: SignedIn, database: DatabaseDep, page: OptionalPage) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return cut_page(container.database.credentials.list_api_tokens(caller.account.id), page)
+    return cut_page(database.credentials.list_api_tokens(caller.account.id), page)
 
 
 @router.delete(
     "/tokens/{token_id}", summary="End a token", status_code=204, responses=describe_errors(errors.Unknown, CsrfMissing)
 )
-def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
+def revoke_token(token_id: str, caller: SignedIn, database: DatabaseDep) -> None:
     """Revoke one of the caller's tokens immediately."""
-    container.database.credentials.revoke_token(caller.account.id, token_id)
+    database.credentials.revoke_token(caller.account.id, token_id)
 
 
 work_router = APIRouter(tags=["work"], route_class=JsonRoute)
 
 
 @work_router.get("/tasks", name="tasks", summary="My tasks", responses=describe_list(examples.TASK))
-def list_own_tasks(caller: SignedIn, container: AppContainer, links: Links, page: OptionalPage) -> Listed[TaskShown]:
+def list_own_tasks(
+    caller: SignedIn, records: RecordsDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
+) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
-    found = {one.task: one.agencies for one in container.records.list_todos(caller.actor, caller.at)}
-    dues = DeadlineSources(container.records, container.rulebooks)
+    found = {one.task: one.agencies for one in records.list_todos(caller.actor, caller.at)}
+    dues = DeadlineSources(records, rulebooks)
     return cut_page(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
 
 
@@ -161,15 +163,15 @@ def list_own_tasks(caller: SignedIn, container: AppContainer, links: Links, page
     summary="My recent acts",
     responses=describe([RecentAct(examples.AUDIT_ENTRY, "take_back")]),
 )
-def list_own_recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
+def list_own_recent_acts(caller: SignedIn, database: DatabaseDep) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
-    return tuple(list_recent_acts(container.database, caller.account.id, caller.at))
+    return tuple(list_recent_acts(database, caller.account.id, caller.at))
 
 
 @work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
-def list_own_notices(caller: SignedIn, container: AppContainer, page: RequestedPage) -> Listed[Notice]:
+def list_own_notices(caller: SignedIn, records: RecordsDep, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
-    found = container.records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
+    found = records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
     return Listed.from_page(found)
 
 
@@ -213,7 +215,7 @@ def build_audit_filter(
     "/history", name="history", summary="Search the audit log", responses=describe_list(examples.AUDIT_ENTRY)
 )
 def search_audit_log(
-    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], container: AppContainer, page: RequestedPage
+    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], records: RecordsDep, page: RequestedPage
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
@@ -221,4 +223,4 @@ def search_audit_log(
     signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
     names the signer of such an entry.
     """
-    return Listed.from_page(container.records.list_audit_entries(filters, page.cursor, page.limit))
+    return Listed.from_page(records.list_audit_entries(filters, page.cursor, page.limit))

@@ -1,4 +1,4 @@
-"""Dependencies shared by read routes: pagination, visibility, past dates and rate limits."""
+"""Dependencies shared by read routes: visibility, past dates and rate limits."""
 
 from datetime import date
 from typing import Annotated
@@ -6,21 +6,20 @@ from typing import Annotated
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
-from api.routes.paging import PageParams
 from api.schemas.fields import Year
 from api.services.visibility import compute_visibility, get_user_province_id
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
-from api.web.container import AppContainer
+from api.web.container import AppContainer, RecordsDep, RulebooksDep
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import has_day_ended
 
 
-async def get_caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
+async def get_caller_visibility(caller: SignedIn, records: RecordsDep) -> Visibility:
     if caller.visibility is not None:
         return caller.visibility
-    return await run_in_threadpool(compute_visibility, container.records, caller.actor, caller.at)
+    return await run_in_threadpool(compute_visibility, records, caller.actor, caller.at)
 
 
 async def parse_past_day(
@@ -37,12 +36,12 @@ async def parse_past_day(
 AsOf = Annotated[date | None, Depends(parse_past_day)]
 
 
-async def get_records_as_of(container: AppContainer, on: AsOf) -> CaseQueries:
-    return container.records.with_past_day(on)
+async def get_records_as_of(records: RecordsDep, on: AsOf) -> CaseQueries:
+    return records.with_past_day(on)
 
 
-def get_caller_province_id(caller: SignedIn, container: AppContainer) -> str:
-    return get_user_province_id(container.records, caller.actor, caller.at)
+def get_caller_province_id(caller: SignedIn, records: RecordsDep) -> str:
+    return get_user_province_id(records, caller.actor, caller.at)
 
 
 def rate_limit_public_reads(request: Request, container: AppContainer) -> None:
@@ -55,13 +54,12 @@ CallerProvince = Annotated[str, Depends(get_caller_province_id)]
 def get_year_or_default(
     caller: SignedIn,
     province_id: CallerProvince,
-    container: AppContainer,
+    rulebooks: RulebooksDep,
     year: Annotated[Year | None, Query(description="Left out: the year under review.")] = None,
 ) -> int:
-    return year or get_year_under_review(container.rulebooks.in_force(province_id), caller.today_in_vietnam)
+    return year or get_year_under_review(rulebooks.in_force(province_id), caller.today_in_vietnam)
 
 
 YearOrDefault = Annotated[int, Depends(get_year_or_default)]
 RecordsAsOf = Annotated[CaseQueries, Depends(get_records_as_of)]
-RequestedPage = Annotated[PageParams, Depends()]
 CallerVisibility = Annotated[Visibility, Depends(get_caller_visibility)]

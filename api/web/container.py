@@ -247,12 +247,42 @@ def get_app_container(request: Request) -> Container:
     return cast(Container, request.app.state.container)
 
 
-async def _inject_container(request: Request) -> Container:
-    """Return the container. Async, so that FastAPI does not use its thread pool."""
+# These dependencies are async, so that FastAPI does not run them in its thread pool.
+async def _get_container(request: Request) -> Container:
     return get_app_container(request)
 
 
-AppContainer = Annotated[Container, Depends(_inject_container)]
+async def _get_acts(request: Request) -> Acts:
+    return get_app_container(request).acts
+
+
+async def _get_database(request: Request) -> Database:
+    return get_app_container(request).database
+
+
+async def _get_papers(request: Request) -> PaperSources:
+    return get_app_container(request).papers
+
+
+async def _get_records(request: Request) -> CaseQueries:
+    return get_app_container(request).records
+
+
+async def _get_rulebooks(request: Request) -> Rulebooks:
+    return get_app_container(request).rulebooks
+
+
+async def _get_wording(request: Request) -> Wording:
+    return get_app_container(request).wording
+
+
+AppContainer = Annotated[Container, Depends(_get_container)]
+ActsDep = Annotated[Acts, Depends(_get_acts)]
+DatabaseDep = Annotated[Database, Depends(_get_database)]
+PapersDep = Annotated[PaperSources, Depends(_get_papers)]
+RecordsDep = Annotated[CaseQueries, Depends(_get_records)]
+RulebooksDep = Annotated[Rulebooks, Depends(_get_rulebooks)]
+WordingDep = Annotated[Wording, Depends(_get_wording)]
 
 READ_METHODS = frozenset({"GET", "HEAD"})
 

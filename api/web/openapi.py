@@ -13,13 +13,12 @@ from zlib import crc32
 
 from fastapi import FastAPI, Response
 from fastapi.routing import APIRoute, iter_route_contexts
-from pydantic import TypeAdapter
+from pydantic_core import to_jsonable_python
 
 from api import errors as faults
-from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.field_descriptions import describe_fields
 from api.web.openapi_tags import TAGS, get_operation_tag
-from api.web.route_docs import WORKFLOW_ACT_ERRORS, Error, build_example, get_errors
+from api.web.route_docs import STATUSES, WORKFLOW_ACT_ERRORS, Error, get_example, list_errors
 from suyton.domain import errors
 from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.version import VERSION
@@ -88,11 +87,8 @@ _CASES_WITH_ACTS = {
     "SittingWithActs": "Sitting",
     "DecisionWithActs": "Decision",
 }
-_STATUSES = REFUSAL_STATUSES | API_ERROR_STATUSES
 _SCHEMAS = "#/components/schemas/"
 _PROBLEM_REFERENCE = {"$ref": f"{_SCHEMAS}Problem"}
-
-_ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
 def build_operation_id(route: APIRoute) -> str:
@@ -169,8 +165,11 @@ def _encode_document() -> bytes:
     return json.dumps(load_openapi_document(), ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def build_openapi_document(app: FastAPI) -> dict[str, Any]:
-    """Build the document to store. It has no version, so that a release alone does not outdate it."""
+def build_openapi_document(app: FastAPI, more_examples: dict[str, object]) -> dict[str, Any]:
+    """Build the document to store. It has no version, so that a release alone does not outdate it.
+
+    `more_examples` has the examples that are too slow to build with their routes, by operation id.
+    """
     document = FastAPI.openapi(app)
     del document["info"]["version"]
     routes = [
@@ -182,7 +181,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     restore_published_schema_names(document)
     schemas = document.setdefault("components", {}).setdefault("schemas", {})
     schemas["Problem"] = deepcopy(PROBLEM_SCHEMA)
-    schemas["ProblemCode"] = {"type": "string", "enum": sorted(_STATUSES)}
+    schemas["ProblemCode"] = {"type": "string", "enum": sorted(STATUSES)}
     schemas["SealedEntry"]["properties"]["translated_reason"] = TRANSLATED_REASON_SCHEMA
     deduplicate_schema_titles(schemas)
     _add_webhooks(document)
@@ -191,7 +190,7 @@ def build_openapi_document(app: FastAPI) -> dict[str, Any]:
     error_responses = document["components"].setdefault("responses", {})
     for route, path in routes:
         (spec,) = (document["paths"][path][method.lower()] for method in route.methods or ())
-        _describe_success(route, spec)
+        _describe_success(route, spec, more_examples.get(spec["operationId"], get_example(route)))
         _add_error_responses(route, spec, error_responses)
         _replace_stream_item_schemas(spec)
         _describe_file_response(spec)
@@ -246,9 +245,9 @@ def _add_alternative(reference: dict[str, Any], union: list[Any] | None, alterna
         union.append(alternative)
 
 
-def _list_errors(route: APIRoute, spec: dict[str, Any]) -> Iterator[Error]:
+def _list_all_errors(route: APIRoute, spec: dict[str, Any]) -> Iterator[Error]:
     """Yield the errors that a route names, and those that follow from its inputs."""
-    yield from (*get_errors(route), *_ANY_REQUEST_ERRORS)
+    yield from (*list_errors(route), *_ANY_REQUEST_ERRORS)
     if "security" in spec:
         yield from _SIGN_IN_ERRORS
     if "requestBody" in spec:
@@ -262,12 +261,12 @@ def _add_error_responses(route: APIRoute, spec: dict[str, Any], shared: dict[str
 
     An operation lists the statuses of its own errors. Those of every act or read are its ``default`` response.
     """
-    raised = set(_list_errors(route, spec))
-    own_statuses = {_STATUSES[error.code] for error in raised.difference(_COMMON_ERRORS)}
+    raised = set(_list_all_errors(route, spec))
+    own_statuses = {STATUSES[error.code] for error in raised.difference(_COMMON_ERRORS)}
     codes_by_status: defaultdict[str, list[str]] = defaultdict(list)
     for code in sorted(error.code for error in raised):
-        codes_by_status[str(_STATUSES[code]) if _STATUSES[code] in own_statuses else "default"].append(code)
-    del spec["responses"]["default"]
+        codes_by_status[str(STATUSES[code]) if STATUSES[code] in own_statuses else "default"].append(code)
+    spec["responses"] = {status: one for status, one in spec["responses"].items() if status.startswith(("2", "3"))}
     for status, codes in sorted(codes_by_status.items()):
         listed = ", ".join(f"`{code}`" for code in codes)
         name = f"{status}-{crc32(listed.encode()):08x}"  # by content, so that it does not depend on other operations
@@ -314,15 +313,14 @@ def _add_webhooks(document: dict[str, Any]) -> None:
     }
 
 
-def _describe_success(route: APIRoute, spec: dict[str, Any]) -> None:
+def _describe_success(route: APIRoute, spec: dict[str, Any], example: Any) -> None:
     status = HTTPStatus(route.status_code or HTTPStatus.OK)
     response = spec["responses"][str(status.value)]
     response["description"] = status.phrase
     if status is HTTPStatus.CREATED:
         response["headers"] = {"Location": {"description": "Where it is now.", "schema": {"type": "string"}}}
-    if (example := build_example(route)) is not None:
-        content = response.setdefault("content", {}).setdefault("application/json", {})
-        content["example"] = _ANYTHING.dump_python(example, mode="json")
+    if example is not None:  # FastAPI's copy lacks the null values
+        response["content"]["application/json"]["example"] = to_jsonable_python(example)
 
 
 def _replace_stream_item_schemas(spec: dict[str, Any]) -> None:

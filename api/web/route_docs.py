@@ -1,18 +1,22 @@
 """Builds the `responses` argument of a JSON route: its example and the errors that it may answer with.
 
-`api/web/openapi.py` writes them into the document, with the errors that follow from the route's inputs.
+`api/web/openapi.py` adds the errors that follow from the route's inputs, and stores each distinct error response once.
 """
 
+from collections import defaultdict
 from typing import Any
 
 from fastapi.routing import APIRoute
-from pydantic import BaseModel, Field
+from pydantic_core import to_jsonable_python
 
 from api import errors as faults
 from suyton.domain import errors
 
 Error = type[errors.DomainError] | type[faults.ApiFault]
 ResponseDocs = dict[int | str, dict[str, Any]]
+
+STATUSES = faults.REFUSAL_STATUSES | faults.API_ERROR_STATUSES
+_ERRORS: dict[str, Error] = {**errors.ALL_ERRORS, **{one.code: one for one in faults.ApiFault.__subclasses__()}}
 
 IDEMPOTENCY_ERRORS = (faults.IdempotencyKeyMissing, errors.IdempotencyKeyReused, faults.CsrfMissing)
 DATABASE_ACT_ERRORS = (*IDEMPOTENCY_ERRORS, errors.NotAuthorised, errors.Unknown)
@@ -34,32 +38,28 @@ WORKFLOW_ACT_ERRORS = (
 UPLOAD_ERRORS = (faults.RequestRefused, faults.RequestTooLarge, faults.RequestTooSlow, faults.CharsetRefused)
 
 
-class _Opaque(BaseModel):
-    """Keeps a value from FastAPI's encoder, which would drop an example's null values and cannot encode a class."""
-
-    value: Any = Field(exclude=True)
-
-
-def describe(example: Any, *raised: Error) -> ResponseDocs:
-    """Describe a route by its errors and an example of its result. Pass a slow example as a function."""
-    return {"default": {"x-example": _Opaque(value=example), "x-errors": _Opaque(value=raised)}}
+def describe(example: Any, *raised: Error, status: int = 200) -> ResponseDocs:
+    """Describe a route by an example of its result, and by its errors."""
+    content = {"application/json": {"example": to_jsonable_python(example)}}
+    return {status: {"content": content}, **describe_errors(*raised)}
 
 
 def describe_list(item: Any, *raised: Error) -> ResponseDocs:
-    return describe(lambda: {"items": [_resolve(item)], "next_cursor": ""}, *raised)
+    return describe({"items": [item], "next_cursor": ""}, *raised)
 
 
 def describe_errors(*raised: Error) -> ResponseDocs:
-    return describe(None, *raised)
+    """Describe one response for each status, with the codes that its problem document can have."""
+    codes: defaultdict[int, list[str]] = defaultdict(list)
+    for code in sorted({error.code for error in raised}):
+        codes[STATUSES[code]].append(code)
+    return {status: {"x-codes": of_status} for status, of_status in codes.items()}
 
 
-def build_example(route: APIRoute) -> Any:
-    return _resolve(route.responses["default"]["x-example"].value)
+def get_example(route: APIRoute) -> Any:
+    content = route.responses.get(route.status_code or 200, {}).get("content", {})
+    return content.get("application/json", {}).get("example")
 
 
-def get_errors(route: APIRoute) -> tuple[Error, ...]:
-    return tuple(route.responses["default"]["x-errors"].value)
-
-
-def _resolve(example: Any) -> Any:
-    return example() if callable(example) else example
+def list_errors(route: APIRoute) -> list[Error]:
+    return [_ERRORS[code] for response in route.responses.values() for code in response.get("x-codes", ())]

@@ -86,6 +86,7 @@ def test_no_module_imports_a_test_file():
     assert not [
         source.place(node)
         for source in sources("tests")
+        if re.search(r"(?<!def )\btest_", source.text)  # parsing all tests would take seconds
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom) and re.search(r"\btest_", ast.unparse(node))
     ]

@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes.routers import ROUTES
-from api.web.route_docs import build_example
+from api.web.route_docs import get_example
 from suyton.domain.procedure import Procedure, Transition
 
 
@@ -87,7 +87,7 @@ def _find_moves() -> Iterator[Move]:
     for route in ROUTES:
         if "POST" not in route.methods or not route.include_in_schema:
             continue
-        tag = re.search(r"\btag='([^']+)'", repr(build_example(route)))
+        tag = re.search(r"'tag': '([^']+)'", repr(get_example(route)))
         hints = [one.field_info.annotation for one in route.dependant.body_params]
         bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
         takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})

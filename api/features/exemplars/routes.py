@@ -15,7 +15,7 @@ from api.schemas.examples import AT
 from api.schemas.responses import Listed
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.auth.identity import get_client_ip
-from api.web.container import AppContainer
+from api.web.container import AppContainer, DatabaseDep, RecordsDep
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -78,10 +78,10 @@ def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request
     "/suggestions", name="suggestions", summary="Cases that could be models", responses=describe_list(_SUGGESTED)
 )
 def list_exemplar_suggestions(
-    year: YearOrDefault, visibility: CallerVisibility, container: AppContainer, page: OptionalPage
+    year: YearOrDefault, visibility: CallerVisibility, database: DatabaseDep, page: OptionalPage
 ) -> Listed[ExemplarSuggestion]:
     """List those who lead a bloc by score or were praised by several bodies. For the central offices."""
-    return cut_page(container.database.exemplars.suggest_exemplars(year, visibility), page)
+    return cut_page(database.exemplars.suggest_exemplars(year, visibility), page)
 
 
 @router.get("", summary="The models of the units that I may read", responses=describe_list(EXEMPLAR))
@@ -91,9 +91,9 @@ def list_exemplars(visibility: CallerVisibility, container: AppContainer, page: 
 
 
 @router.get("/{exemplar_id}", summary="A model", responses=describe(EXEMPLAR, errors.Unknown))
-def get_exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppContainer) -> Exemplar:
+def get_exemplar(exemplar_id: str, visibility: CallerVisibility, records: RecordsDep) -> Exemplar:
     """Get an exemplar with its consents. For its unit and the province's central offices."""
-    model = container.records.get_exemplar(exemplar_id)
+    model = records.get_exemplar(exemplar_id)
     check_visible(may_read_unit_data(visibility, model.unit_id), "exemplar", exemplar_id)
     return reading.keep_visible_adoptions(model, visibility)
 

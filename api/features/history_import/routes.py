@@ -75,6 +75,7 @@ def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
         errors.ListFaulty,
         errors.ListChanged,
         errors.HistoryImportRunning,
+        status=201,
     ),
 )
 async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyKey) -> Receipt:

@@ -6,11 +6,12 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Query
 
 from api.features.reports.exceptions_service import find_procedure_departures
-from api.routes.query_params import CallerVisibility, RequestedPage
+from api.routes.paging import RequestedPage
+from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import DatabaseDep
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
@@ -64,7 +65,7 @@ _COUNTS = ExceptionCounts(_DUE_AT.year, {kind: int(kind is _EXAMPLE.kind) for ki
 @router.get("", summary="A year's exceptions", responses=describe_list(_EXAMPLE, errors.NotAuthorised))
 def list_exceptions(
     filters: RequestedExceptions,
-    container: AppContainer,
+    database: DatabaseDep,
     page: RequestedPage,
     kind: Annotated[ExceptionKind | None, Query(description="Only this kind.")] = None,
 ) -> Listed[AuditException]:
@@ -72,11 +73,11 @@ def list_exceptions(
 
     A missed deadline is listed in every year in which the step was overdue.
     """
-    found = find_procedure_departures(container.database, filters, [kind] if kind else ExceptionKind)
+    found = find_procedure_departures(database, filters, [kind] if kind else ExceptionKind)
     return Listed.from_page(found.load_page(kind, page.cursor, page.limit))
 
 
 @router.get("/counts", summary="Count a year's exceptions", responses=describe(_COUNTS, errors.NotAuthorised))
-def count_exceptions(filters: RequestedExceptions, container: AppContainer) -> ExceptionCounts:
+def count_exceptions(filters: RequestedExceptions, database: DatabaseDep) -> ExceptionCounts:
     """Count the exceptions of each kind. For auditors and the other central offices."""
-    return ExceptionCounts(filters.year, find_procedure_departures(container.database, filters).count_by_kind())
+    return ExceptionCounts(filters.year, find_procedure_departures(database, filters).count_by_kind())

@@ -12,7 +12,7 @@ from api.schemas.subject_records import HonouredShown, ProspectShown
 from api.services.visibility import get_user_province_id, select_units_to_search
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import DatabaseDep, RulebooksDep
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -27,7 +27,8 @@ prospects_router = APIRouter(prefix="/prospects", tags=["subjects"], route_class
 def list_attainable_subject_awards(
     caller: SignedIn,
     visibility: CallerVisibility,
-    container: AppContainer,
+    rulebooks: RulebooksDep,
+    database: DatabaseDep,
     page: OptionalPage,
     year: int = 0,
     unit_id: str = "",
@@ -37,9 +38,9 @@ def list_attainable_subject_awards(
     The year defaults to the first that is still open. Covers the given unit or the caller's own units, with their
     people; otherwise every visible unit. In a large unit, a page may be short or empty although more follow.
     """
-    database, units, today = container.database, container.records.get_unit_histories(), caller.today_in_vietnam
+    units, today = database.records.get_unit_histories(), caller.today_in_vietnam
     unit_ids, with_people = select_units_to_search(visibility, caller.actor, units, unit_id, caller.at)
-    rules = container.rulebooks.in_force(get_user_province_id(container.records, caller.actor, caller.at))
+    rules = rulebooks.in_force(get_user_province_id(database.records, caller.actor, caller.at))
     year = year or get_year_under_review(rules, today)
     finder = ProspectFinder(year, rules.select_rulebook_for_year(year), today)
     subjects = list_nominable_subjects(database, visibility, units, unit_ids, today, with_people=with_people)
@@ -54,7 +55,8 @@ honours_router = APIRouter(prefix="/honours", tags=["subjects"], route_class=Jso
 def list_awards_by_year(
     caller: SignedIn,
     visibility: CallerVisibility,
-    container: AppContainer,
+    database: DatabaseDep,
+    rulebooks: RulebooksDep,
     page: OptionalPage,
     award_id: str = "",
     unit_id: str = "",
@@ -64,5 +66,5 @@ def list_awards_by_year(
     Covers the given unit or the caller's own units, with their people; otherwise every visible
     unit.
     """
-    listed = HonourList(container.database, container.rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
+    listed = HonourList(database, rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
     return Listed.from_page(listed.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured))

@@ -7,7 +7,7 @@ from fastapi import APIRouter
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.schemas import STATISTICS
 from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
-from api.web.container import AppContainer
+from api.web.container import AppContainer, RecordsDep, RulebooksDep
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.store import Figures, Timeliness
@@ -25,7 +25,8 @@ router = APIRouter(prefix="/statistics", tags=["statistics"], route_class=JsonRo
 def get_statistics(
     visibility: CallerVisibility,
     province_id: CallerProvince,
-    container: AppContainer,
+    rulebooks: RulebooksDep,
+    records: RecordsDep,
     year: int = 0,
     bloc_id: str = "",
     unit_id: str = "",
@@ -41,8 +42,8 @@ def get_statistics(
     )
     at = end_of_day(on) if on else datetime.now(UTC)
     today = to_local_date(at)
-    open_years = () if on else container.rulebooks.in_force(province_id).list_open_award_years(today)
-    return container.records.compute_statistics(query, at, open_years)
+    open_years = () if on else rulebooks.in_force(province_id).list_open_award_years(today)
+    return records.compute_statistics(query, at, open_years)
 
 
 _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
@@ -50,9 +51,11 @@ _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAI
 
 
 @router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_TIMED))
-def get_timeliness_report(year: YearOrDefault, visibility: CallerVisibility, container: AppContainer) -> Timeliness:
+def get_timeliness_report(
+    year: YearOrDefault, visibility: CallerVisibility, records: RecordsDep, rulebooks: RulebooksDep
+) -> Timeliness:
     """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
-    return container.records.measure_timeliness(year, visibility, container.rulebooks.of)
+    return records.measure_timeliness(year, visibility, rulebooks.of)
 
 
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)

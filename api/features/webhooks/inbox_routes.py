@@ -19,7 +19,7 @@ from api.schemas.fields import Id, build_example_config
 from api.services.acts.openings import derive_id_from_key
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.route_docs import describe, get_errors
+from api.web.route_docs import describe, list_errors
 from api.web.routing import JsonRoute
 from suyton.domain.audit import Receipt
 from suyton.domain.endpoint import EXAMPLE_ID
@@ -104,7 +104,7 @@ router = APIRouter(prefix="/inbox", tags=["inbox"], route_class=JsonRoute)
     summary="Tell what happened in another system",
     responses=describe(
         examples.example_receipt("subject:ban-dan-toc", "unit:fact:declared", "declared"),
-        *(error for name in ROUTE_NAME_BY_EVENT_TYPE.values() for error in get_errors(_ROUTES[name])),
+        *(error for name in ROUTE_NAME_BY_EVENT_TYPE.values() for error in list_errors(_ROUTES[name])),
     ),
 )
 async def receive_cloud_event(told: AnyEvent, caller: SignedIn, container: AppContainer) -> Receipt:

@@ -6,11 +6,10 @@ from api.errors import TokenReadsOnly
 from api.features.webhooks.schemas import PENDING_DELIVERY, SUBSCRIPTION_DETAILS, SubscriptionShown
 from api.features.webhooks.service import get_administered_subscription
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
-from api.routes.query_params import RequestedPage
+from api.routes.paging import OptionalPage, RequestedPage, cut_page
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import AppContainer, DatabaseDep
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.features.webhooks.sender import list_hmac_secrets
@@ -23,10 +22,10 @@ router = APIRouter(prefix="/subscriptions", tags=["events"], route_class=JsonRou
 
 
 @router.get("", name="subscriptions", summary="The subscriptions", responses=describe_list(SUBSCRIPTION_DETAILS))
-def list_subscriptions(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[SubscriptionShown]:
+def list_subscriptions(caller: SignedIn, database: DatabaseDep, page: OptionalPage) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    found = container.database.subscriptions.list_for_provinces(province_ids)
+    found = database.subscriptions.list_for_provinces(province_ids)
     return cut_page([SubscriptionShown.from_subscription(one, caller.at) for one in found], page)
 
 
@@ -36,9 +35,9 @@ def list_subscriptions(caller: SignedIn, container: AppContainer, page: Optional
     summary="A subscription with its keys",
     responses=describe(SUBSCRIPTION_DETAILS, errors.Unknown),
 )
-def get_subscription(subscription_id: str, caller: SignedIn, container: AppContainer) -> SubscriptionShown:
+def get_subscription(subscription_id: str, caller: SignedIn, database: DatabaseDep) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
-    found = get_administered_subscription(container.database, caller.actor, subscription_id, caller.at)
+    found = get_administered_subscription(database, caller.actor, subscription_id, caller.at)
     return SubscriptionShown.from_subscription(found, caller.at)
 
 
@@ -70,11 +69,11 @@ def list_webhook_secrets(
     responses=describe_list(PENDING_DELIVERY, errors.Unknown),
 )
 def list_undelivered_events(
-    subscription_id: str, caller: SignedIn, container: AppContainer, page: RequestedPage, case: str = "", tag: str = ""
+    subscription_id: str, caller: SignedIn, database: DatabaseDep, page: RequestedPage, case: str = "", tag: str = ""
 ) -> Listed[Unsent]:
     """List a webhook's undelivered events in order. One without `due_at` failed every retry and can be resent."""
-    found = get_administered_subscription(container.database, caller.actor, subscription_id, caller.at)
-    list_unsent = container.database.subscriptions.list_undelivered_events
+    found = get_administered_subscription(database, caller.actor, subscription_id, caller.at)
+    list_unsent = database.subscriptions.list_undelivered_events
     return Listed.from_page(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 

@@ -9,7 +9,7 @@ from api.routes.paging import OptionalPage, cut_page
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey, SignedIn
-from api.web.container import AppContainer
+from api.web.container import ActsDep, DatabaseDep, RecordsDep
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -23,11 +23,11 @@ _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 
 
 @assignments_router.get("", summary="Signing authorities", responses=describe_list(examples.ASSIGNMENT))
-def list_signing_assignments(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Assignment]:
+def list_signing_assignments(
+    caller: SignedIn, database: DatabaseDep, records: RecordsDep, page: OptionalPage
+) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
-    by_province = (
-        container.database.accounts.list_signing_assignments(one.id) for one in container.records.list_provinces()
-    )
+    by_province = (database.accounts.list_signing_assignments(one.id) for one in records.list_provinces())
     return cut_page([assignment for found in by_province for assignment in found], page)
 
 
@@ -45,7 +45,7 @@ add_act_routes(assignments_router, [RevokeAssignment])
     ),
 )
 async def end_authority_without_reason(
-    assignment_id: str, caller: SignedIn, key: IdempotencyKey, container: AppContainer
+    assignment_id: str, caller: SignedIn, key: IdempotencyKey, acts: ActsDep
 ) -> Receipt:
     """End an authority. Kept for older API clients; use the revocation operation instead."""
-    return await container.acts.perform_act(assignment_id, key, RevokeAssignment(caller.actor, "Không nêu lý do"))
+    return await acts.perform_act(assignment_id, key, RevokeAssignment(caller.actor, "Không nêu lý do"))

@@ -16,7 +16,7 @@ from api.schemas.responses import Listed
 from api.services.papers.sources import PDF
 from api.services.visibility import check_visible, get_own_signing_certificate
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
-from api.web.container import AppContainer, Container
+from api.web.container import ActsDep, AppContainer, Container, DatabaseDep, PapersDep
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_errors, describe_list
@@ -70,6 +70,7 @@ def list_signing_certificates(
         errors.CertificateExpired,
         errors.CertificateRevoked,
         errors.CertificateUntrusted,
+        status=201,
     ),
 )
 async def link_signing_certificate(
@@ -103,13 +104,15 @@ add_act_routes(certificates_router, [Unbind])
     response_class=Response,
     responses=describe_errors(errors.Unknown),
 )
-def download_signing_test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
+def download_signing_test_page(
+    fingerprint: str, caller: SignedIn, database: DatabaseDep, papers: PapersDep
+) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
     It has a decision's signature and seal fields, but no legal effect.
     """
-    certificate = get_own_signing_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
-    return build_file_response(container.papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
+    certificate = get_own_signing_certificate(database.certificates, caller.actor, fingerprint, caller.at)
+    return build_file_response(papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
 
 
 @certificates_router.post(
@@ -167,9 +170,9 @@ _FETCHING = {
     summary="Whether revocation data is fetched, and with what result",
     responses=describe(_FETCHING, errors.Unknown),
 )
-def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> RevocationFetching:
+def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
-    province_ids, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), container.database.revocations
+    province_ids, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), database.revocations
     check_visible(bool(province_ids), "certificate", "")
     return RevocationFetching(any(one in province_ids for one in store.list_fetching_provinces()), store.list_sources())
 
@@ -203,12 +206,13 @@ def list_certificate_authorities(caller: SignedIn, container: AppContainer, page
         errors.StoreFull,
         RequestInvalid,
         RequestTooLarge,
+        status=201,
     ),
     openapi_extra=build_upload_form_schema(),
 )
 @accepts_uploads
 async def upload_authority_or_crl(
-    request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
+    request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, acts: ActsDep
 ) -> Receipt:
     """Upload a PEM, DER or PKCS#7 (`.p7b`) file, as the administrator. Each authority in it is entered by itself.
 
@@ -217,8 +221,6 @@ async def upload_authority_or_crl(
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()
-    receipt = await container.acts.certificates.add_trusted_authority_or_crl(
-        caller.actor, key, content, file.filename or ""
-    )
+    receipt = await acts.certificates.add_trusted_authority_or_crl(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"
     return receipt

@@ -19,8 +19,8 @@ from api.services.queries.retention import (
 from api.services.visibility import check_is_province_staff, check_visible
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
-from api.web.route_docs import describe, describe_list
+from api.web.container import AppContainer, DatabaseDep, PapersDep, RecordsDep, RulebooksDep
+from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
 from suyton.domain.rules.own import OwnRules
@@ -34,9 +34,9 @@ organisation_router = APIRouter(tags=["organisation"], route_class=JsonRoute)
 @organisation_router.get(
     "/provinces", name="provinces", summary="The provinces", responses=describe_list(examples.PROVINCE)
 )
-def list_provinces(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Province]:
+def list_provinces(caller: SignedIn, records: RecordsDep, page: OptionalPage) -> Listed[Province]:
     """List all provinces, without pagination."""
-    return cut_page(container.records.list_provinces(), page)
+    return cut_page(records.list_provinces(), page)
 
 
 provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_class=JsonRoute)
@@ -48,13 +48,15 @@ provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_c
     summary="What is printed on a province's documents",
     responses=describe(examples.OFFICE, errors.Unknown),
 )
-def get_printed_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
+def get_printed_office_details(
+    province_id: str, caller: SignedIn, records: RecordsDep, papers: PapersDep
+) -> OfficeShown:
     """Get the office details printed on papers.
 
     An update replaces all of the province's settings, so copy ``own`` from this response, edit it and send it.
     """
-    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
-    offices = container.papers.office_of
+    check_is_province_staff(records.list_provinces(), caller.actor, province_id, caller.at)
+    offices = papers.office_of
     return OfficeShown(offices(province_id).overridable_details, offices.get_document_settings(province_id).office)
 
 
@@ -64,11 +66,13 @@ def get_printed_office_details(province_id: str, caller: SignedIn, container: Ap
     summary="The next number of each series",
     responses=describe({"QĐ-UBND": 948, "TTr-UBND": 12}, errors.Unknown),
 )
-def get_next_paper_numbers(province_id: str, caller: SignedIn, container: AppContainer) -> Mapping[str, int]:
+def get_next_paper_numbers(
+    province_id: str, caller: SignedIn, records: RecordsDep, papers: PapersDep, database: DatabaseDep
+) -> Mapping[str, int]:
     """Get this year's next document number in each number series, keyed by the series' symbol."""
-    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
-    symbols = container.papers.office_of(province_id).number_series_symbols
-    return container.database.centres.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
+    check_is_province_staff(records.list_provinces(), caller.actor, province_id, caller.at)
+    symbols = papers.office_of(province_id).number_series_symbols
+    return database.centres.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
 
 
 @provinces_router.get(
@@ -95,24 +99,24 @@ def list_dossiers_to_archive(
     year: Year,
     caller: SignedIn,
     visibility: CallerVisibility,
-    container: AppContainer,
+    records: RecordsDep,
+    database: DatabaseDep,
+    rulebooks: RulebooksDep,
     page: OptionalPage,
 ) -> Listed[DossierShown]:
     """List a year's permanently retained dossiers not yet handed over, in package order.
 
     For users who may read the whole province.
     """
-    check_visible(
-        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
-    )
-    found = list_awaiting_handover(container.database, container.rulebooks, province_id, year, caller.today_in_vietnam)
+    check_visible(visibility.can_read_whole_province(province_id), "province", records.get_province(province_id).id)
+    found = list_awaiting_handover(database, rulebooks, province_id, year, caller.today_in_vietnam)
     items = [
         DossierShown(
             one.chain,
             one.title,
             get_dossier_start_date(one),
             get_dossier_end_date(one),
-            list_missing_papers(one, container.rulebooks),
+            list_missing_papers(one, rulebooks),
         )
         for one in found
     ]
@@ -123,11 +127,11 @@ def list_dossiers_to_archive(
     "/{province_id}/rules",
     name="own_rules",
     summary="Provincial rules",
-    responses=describe(examples.build_own_rules, errors.Unknown),
+    responses=describe_errors(errors.Unknown),
 )
-def get_provincial_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
+def get_provincial_rules(province_id: str, caller: SignedIn, database: DatabaseDep, records: RecordsDep) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""
-    return container.database.rulebooks.get_province_rules(container.records.get_province(province_id).id)
+    return database.rulebooks.get_province_rules(records.get_province(province_id).id)
 
 
 add_case_creation_route(
@@ -137,9 +141,9 @@ add_act_routes(provinces_router, (*REQUESTS, *OWN_RULE_REQUESTS))
 
 
 @organisation_router.get("/blocs", name="blocs", summary="The blocs", responses=describe_list(examples.BLOC))
-def list_blocs(caller: SignedIn, container: AppContainer, page: OptionalPage) -> Listed[Bloc]:
+def list_blocs(caller: SignedIn, records: RecordsDep, page: OptionalPage) -> Listed[Bloc]:
     """List all blocs, without pagination."""
-    return cut_page(container.records.list_blocs(), page)
+    return cut_page(records.list_blocs(), page)
 
 
 @organisation_router.get(
@@ -148,9 +152,9 @@ def list_blocs(caller: SignedIn, container: AppContainer, page: OptionalPage) ->
     summary="A bloc with its years",
     responses=describe(examples.BLOC_DETAILS, errors.Unknown),
 )
-def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
+def get_bloc(bloc_id: str, caller: SignedIn, records: RecordsDep) -> BlocShown:
     """Get a bloc with each year's leaders and members."""
-    return BlocShown.from_bloc(container.records.get_bloc(bloc_id), container.records.list_bloc_years(bloc_id))
+    return BlocShown.from_bloc(records.get_bloc(bloc_id), records.list_bloc_years(bloc_id))
 
 
 @organisation_router.get(
@@ -159,20 +163,20 @@ def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocSho
     summary="A council with its seats",
     responses=describe(examples.COUNCIL, errors.Unknown),
 )
-def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> Council:
+def get_council(council_id: str, caller: SignedIn, database: DatabaseDep) -> Council:
     """Get a council with the current holders of its seats."""
-    return container.database.accounts.get_council(council_id, caller.at)
+    return database.accounts.get_council(council_id, caller.at)
 
 
 @organisation_router.get(
     "/awards",
     name="awards",
     summary="The awards of a year",
-    responses=describe(examples.build_awards, errors.RulesMissing),
+    responses=describe_errors(errors.RulesMissing),
 )
-def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
+def list_awards(caller: SignedIn, province_id: CallerProvince, rulebooks: RulebooksDep, year: int = 0) -> AwardsShown:
     """List the awards of `year` (default: the first still open) with their rules, and the rule pack and why."""
-    rules = container.rulebooks.in_force(province_id)
+    rules = rulebooks.in_force(province_id)
     year = year or get_year_under_review(rules, caller.today_in_vietnam)
     rulebook = rules.select_rulebook_for_year(year)
     return AwardsShown(year, rulebook.pack_id, rulebook.pack_sha256, rulebook.chosen_because, rulebook.awards)

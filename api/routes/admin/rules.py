@@ -4,11 +4,10 @@ from fastapi import APIRouter
 
 from api.routes.paging import OptionalPage, cut_page
 from api.routes.query_params import CallerProvince
-from api.schemas import examples
 from api.schemas.responses import AwardShown, EditionShown, Listed
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
-from api.web.route_docs import describe, describe_list
+from api.web.container import RulebooksDep
+from api.web.route_docs import describe_errors
 from api.web.routing import JsonRoute
 from suyton.domain import errors
 from suyton.domain.rules.edition import Difference, Edition, list_edition_differences
@@ -16,10 +15,10 @@ from suyton.domain.rules.edition import Difference, Edition, list_edition_differ
 router = APIRouter(prefix="/rules", tags=["rules"], route_class=JsonRoute)
 
 
-@router.get("", summary="The rule packs", responses=describe_list(examples.build_edition_summary))
-def list_rule_packs(province_id: CallerProvince, container: AppContainer, page: OptionalPage) -> Listed[EditionShown]:
+@router.get("", summary="The rule packs")
+def list_rule_packs(province_id: CallerProvince, rulebooks: RulebooksDep, page: OptionalPage) -> Listed[EditionShown]:
     """List the rule packs, oldest first, with their dates, legal basis and hash."""
-    rules = container.rulebooks.in_force(province_id)
+    rules = rulebooks.in_force(province_id)
     return cut_page([EditionShown.from_edition(one) for one in rules.list_editions()], page)
 
 
@@ -27,30 +26,30 @@ def list_rule_packs(province_id: CallerProvince, container: AppContainer, page: 
     "/diff",
     name="diff",
     summary="How two rule packs differ",
-    responses=describe_list(examples.build_difference, errors.Unknown),
+    responses=describe_errors(errors.Unknown),
 )
 def compare_rule_packs(
-    a: str, b: str, province_id: CallerProvince, container: AppContainer, page: OptionalPage
+    a: str, b: str, province_id: CallerProvince, rulebooks: RulebooksDep, page: OptionalPage
 ) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
-    (before, _), (after, _) = (container.rulebooks.read(province_id, one) for one in (a, b))
+    (before, _), (after, _) = (rulebooks.read(province_id, one) for one in (a, b))
     return cut_page(list_edition_differences(before, after), page)
 
 
-@router.get("/{edition}", summary="A rule pack", responses=describe(examples.build_edition, errors.Unknown))
-def get_rule_pack(edition: str, province_id: CallerProvince, container: AppContainer) -> Edition:
+@router.get("/{edition}", summary="A rule pack", responses=describe_errors(errors.Unknown))
+def get_rule_pack(edition: str, province_id: CallerProvince, rulebooks: RulebooksDep) -> Edition:
     """Get a pack with all its provisions. `code` names a message, and `facts` are its values."""
-    return container.rulebooks.read(province_id, edition)[0]
+    return rulebooks.read(province_id, edition)[0]
 
 
 @router.get(
     "/{edition}/awards/{award_id}",
     name="award",
     summary="An award in a rule pack",
-    responses=describe(examples.build_award, errors.Unknown),
+    responses=describe_errors(errors.Unknown),
 )
 def get_award_rule(
-    edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, container: AppContainer
+    edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, rulebooks: RulebooksDep
 ) -> AwardShown:
     """Get an award's rule, its provisions with sources, and its prizes at today's base wage."""
-    return AwardShown.from_edition(*container.rulebooks.read(province_id, edition), award_id, caller.today_in_vietnam)
+    return AwardShown.from_edition(*rulebooks.read(province_id, edition), award_id, caller.today_in_vietnam)

@@ -5,8 +5,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.schemas.examples import _build_ballot
+from api.schemas.examples import build_ballot
 from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Voter, get_voter_for_actor
 from suyton.domain.errors import NotOnRoll
@@ -41,7 +42,9 @@ def test_an_inherited_role_is_still_known_as_such_in_a_workflow():
 
 
 def test_a_parent_has_no_vote_for_a_unit_under_it():
-    ballot = replace(_build_ballot(), roll=(Voter("mid", ""), Voter("top", "")))
+    ballot = replace(
+        build_ballot(RulePacks.load().select_rulebook_for_year(2023)), roll=(Voter("mid", ""), Voter("top", ""))
+    )
     assert get_voter_for_actor(ballot, build_officer(), NOW).id == "top"
     with pytest.raises(NotOnRoll):
         get_voter_for_actor(replace(ballot, roll=ballot.roll[:1]), build_officer(), NOW)
