@@ -18,7 +18,7 @@ from api.schemas import examples
 from api.schemas.fields import Id, build_example_config
 from api.services.acts.openings import derive_id_from_key
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer
+from api.web.container import ActsDep
 from api.web.route_docs import describe, list_errors
 from api.web.routing import JsonRoute
 from suyton.domain.audit import Receipt
@@ -107,7 +107,7 @@ router = APIRouter(prefix="/inbox", tags=["inbox"], route_class=JsonRoute)
         *(error for name in ROUTE_NAME_BY_EVENT_TYPE.values() for error in list_errors(_ROUTES[name])),
     ),
 )
-async def receive_cloud_event(told: AnyEvent, caller: SignedIn, container: AppContainer) -> Receipt:
+async def receive_cloud_event(told: AnyEvent, caller: SignedIn, acts: ActsDep) -> Receipt:
     """Send an event, as an API client that holds the role which the act requires.
 
     Repeating the same `source` and `id` returns the same receipt. To strike a fact, give the `id`
@@ -121,6 +121,6 @@ async def receive_cloud_event(told: AnyEvent, caller: SignedIn, container: AppCo
         kwargs["fact_id"] = derive_id_from_key(declared, "f")
     api_client = replace(caller, told_by=told.source_and_id)
     kwargs[route.dependant.body_params[0].name] = told.data
-    kwargs |= {"caller": api_client, "key": told.source_and_id, "container": container}
+    kwargs |= {"caller": api_client, "key": told.source_and_id, "acts": acts}
     receipt: Receipt = await route.endpoint(**kwargs, response=Response())
     return receipt
