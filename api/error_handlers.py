@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import Any
 
+from anyio import BrokenResourceError
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from sqlalchemy.exc import DBAPIError
@@ -78,7 +79,7 @@ def install_exception_handlers(app: FastAPI) -> None:
 
 
 class _GuardMiddleware:
-    """Refuses a NUL in the URL, which PostgreSQL cannot look up, and turns a library's panic into an Exception."""
+    """Refuses a NUL in the URL, which PostgreSQL cannot look up, and sorts out what libraries raise."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
@@ -89,6 +90,10 @@ class _GuardMiddleware:
             app = await _answer_error(Request(scope, receive), error)
         try:
             await app(scope, receive, send)
+        except ExceptionGroup as group:
+            # FastAPI raises this when a client leaves a stream of events while more are being sent.
+            if group.split(BrokenResourceError)[1] is not None:
+                raise
         except (Exception, CancelledError, GeneratorExit, KeyboardInterrupt, SystemExit):
             raise
         except BaseException as panic:

@@ -140,3 +140,15 @@ async def streamed(caller: ApiClient, count: int, **headers: str) -> list[Json]:
             if len(received) == count:
                 break
     return received
+
+
+async def test_a_client_that_leaves_a_stream_while_it_catches_up_is_no_internal_error(
+    follower, sqlite_database, caplog
+):
+    for unit_id in UNITS:
+        samples.propose(sqlite_database, unit_id)
+    caplog.set_level("INFO", "suyton.requests")
+    for _ in range(30):
+        await streamed(follower, 1, **{"Last-Event-ID": "0"})
+        await asyncio.sleep(0.05)
+    assert {one.status for one in caplog.records if one.name == "suyton.requests"} == {200}
