@@ -9,6 +9,7 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
 from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.formatting import Options
 from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_nominations, require_reason_to_go_on
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import SnapshotRoute
@@ -75,6 +76,15 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
     return _render_page(ctx, sitting, ballot, tally)
 
 
+def _list_present_and_former_voters(ctx: PageContext, sitting: Sitting) -> tuple[Options, Options]:
+    """List who may vote today, and the members who have left, since the vote may have been held before that."""
+    council = ctx.container.database.accounts.get_council_for_sitting(sitting.council_id, ctx.now)
+    present = {one.id: one.name for one in sitting.with_seats_of(council).possible_voters}
+    earlier = {one.account_id: one.name for one in (*sitting.convened_seats, *sitting.seats) if one.votes}
+    former = [(id_, ctx.say("page.meeting.former", name=name)) for id_, name in earlier.items() if id_ not in present]
+    return [*present.items()], former
+
+
 def _render_page(
     ctx: PageContext,
     case: BlocRound | Sitting,
@@ -86,11 +96,11 @@ def _render_page(
     """Render the pending count with the ``tally`` that it would give, and the form for the ``ballot`` that is due."""
     pending = find_pending_count(case.paper_counts)
     enter, confirm, refuse = SITTING_REQUESTS if isinstance(case, Sitting) else ROUND_REQUESTS
-    voters = [(one.id, one.name) for one in case.possible_voters] if isinstance(case, Sitting) else []
+    voters, former = _list_present_and_former_voters(ctx, case) if isinstance(case, Sitting) else ([], [])
     names = ("held_at", "ballot_papers", "present", "written_opinions")
     defaults: dict[str, Any] = {"present": [id_ for id_, _ in voters], "written_opinions": 0}
     entry = FormOptions(
-        {"present": voters},
+        {"present": [*voters, *former]},
         {name: getattr(pending, name) for name in names} if pending else defaults,
         papers=[FileField("ballot_minutes", not pending, pending.minutes.name if pending else "")],
         required={"reason": True},
@@ -104,7 +114,7 @@ def _render_page(
         case_url=build_case_url(case.chain),
         case_title=case.name if isinstance(case, Sitting) else f"{case.bloc_name}, {case.year}",
         pending=pending if may_act else None,
-        attended=[name for id_, name in voters if pending and id_ in pending.present],
+        attended=[name for id_, name in (*voters, *former) if pending and id_ in pending.present],
         entered={one.nomination_id: one for one in pending.votes} if pending else {},
         slate=ballot.slate if ballot else (),
         tally=tally,

@@ -22,12 +22,13 @@ from suyton.domain.record.identity import (
     build_new_record,
     build_new_record_id,
     follow_joins,
+    is_name_of_unit,
     match_identity,
 )
 from suyton.domain.record.naming import can_subject_be_both_kinds
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
-from suyton.domain.units.organisation import UnitHistories
+from suyton.domain.units.organisation import Province, UnitHistories
 
 
 @dataclass(frozen=True)
@@ -97,9 +98,12 @@ class NomineeFinder:
         self._candidates = RecordCandidates()
 
     @cached_property
+    def _province(self) -> Province:
+        return self._database.records.get_province_of_unit(self.unit_id)
+
+    @cached_property
     def _unit_names(self) -> KnownNames:
-        records = self._database.records
-        unit_ids = records.list_administered_units(records.get_province_of_unit(self.unit_id).id)
+        unit_ids = self._database.records.list_administered_units(self._province.id)
         units = map(self._units.get_history, (self.unit_id, *unit_ids))
         return KnownNames(
             {unit.unit_id: filter(None, unit.all_names) for unit in units if unit.is_active_on(self._today)}
@@ -124,11 +128,8 @@ class NomineeFinder:
 
     def find(self, nominee: TypedNominee) -> NomineeMatch:
         typed = nominee.candidature
-        if not typed.home_unit_id and self._is_proposer_itself(typed):
-            particulars = (
-                Particulars(state_order=typed.particulars.state_order) if typed.subject_name else typed.particulars
-            )
-            return NomineeMatch(replace(typed, subject_name="", workplace="", particulars=particulars))
+        if not typed.home_unit_id and (not typed.subject_name or self.is_name_of_proposer(typed.subject_name)):
+            return NomineeMatch(_as_proposer_itself(typed))
         placed = self._place(nominee)
         if placed.candidature.is_other_unit_itself:
             return NomineeMatch(placed.candidature)
@@ -146,7 +147,19 @@ class NomineeFinder:
         if candidature.record_unit_id not in self._readable_unit_ids:
             raise SubjectElsewhere(subject=candidature.subject_id)
         record = self._find_record(candidature.subject_id)
-        if record is None or not self._is_kept_by(record, candidature.record_unit_id):
+        is_kept = record is not None and self._is_kept_by(record, candidature.record_unit_id)
+        name = candidature.subject_name or (record.name if record and is_kept else "")
+        is_other_record = candidature.subject_id != self.unit_id and not candidature.home_unit_id
+        if (
+            is_other_record
+            and candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS
+            and self.is_name_of_proposer(name)
+        ):
+            return _as_proposer_itself(replace(candidature, subject_id=""))
+        named = replace(candidature, subject_id="", subject_name=name)
+        if is_other_record and home_unit.find_unit_that_is_nominee(named, self._unit_names):
+            return self._place(TypedNominee(named, True)).candidature
+        if record is None or not is_kept:
             return candidature
         completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
         return replace(completed, subject_name=candidature.subject_name or record.name)
@@ -160,9 +173,8 @@ class NomineeFinder:
             return self._database.subject_records.subject(subject_id)
         return None
 
-    def _is_proposer_itself(self, typed: Candidature) -> bool:
-        names = self._units.get_history(self.unit_id).all_names
-        return not typed.subject_name or any(is_same_name(typed.subject_name, name) for name in names)
+    def is_name_of_proposer(self, name: str) -> bool:
+        return is_name_of_unit(name, self._units.get_history(self.unit_id).all_names, self._province.name)
 
     def _place(self, nominee: TypedNominee) -> TypedNominee:
         """Set the home unit that was given, or that name or workplace names if the award allows it."""
@@ -177,7 +189,9 @@ class NomineeFinder:
             return nominee
         name = self._units.get_history(unit_id).name_on(self._today)
         placed = home_unit.place_at_home_unit(typed, unit_id, name, workplace, is_unit_itself=is_itself)
-        return replace(nominee, candidature=placed) if typed.home_unit_id or self._is_allowed(placed) else nominee
+        # Another unit is never a collective within this one, so proposing it is refused if it must propose itself.
+        is_placed = typed.home_unit_id or is_itself or self._is_allowed(placed)
+        return replace(nominee, candidature=placed) if is_placed else nominee
 
     def _is_allowed(self, placed: Candidature) -> bool:
         try:
@@ -217,6 +231,11 @@ class NomineeFinder:
         while record_of_other := self._find_record(new_id := build_new_record_id(identity, self._candidates.by_id)):
             self._candidates.add(record_of_other)  # renamed since its id was derived
         return new_id
+
+
+def _as_proposer_itself(typed: Candidature) -> Candidature:
+    particulars = Particulars(state_order=typed.particulars.state_order) if typed.subject_name else typed.particulars
+    return replace(typed, subject_name="", workplace="", particulars=particulars)
 
 
 def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: str) -> bool:

@@ -29,6 +29,7 @@ from api.services.background.tasks import (
     DepartureWatch,
     DraftTaskRefresher,
     ExcessRefresher,
+    MemberWatch,
     TurnoutRelay,
 )
 from api.services.files import FileAccess, PublicFileVerifier, store_upload
@@ -142,6 +143,7 @@ class Container:
                 LostUpdateRecovery(database.records, client, repairs.restart_if_lost),
                 DraftTaskRefresher(database.laid_drafts),
                 DepartureWatch(database.records, client),
+                MemberWatch(database),
                 ExcessRefresher(database),
                 changes,
                 audit_log_watcher,

@@ -6,10 +6,14 @@ from datetime import date, datetime
 from enum import StrEnum
 
 from suyton.domain.audit import (
+    ABOVE_CHECK_FACT,
+    CORRECTED_SCORES_FACT,
     IN_PLACE_OF_FACT,
     INHERITED_FROM_FACT,
     OPEN_DOSSIERS_FACT,
+    SIGNER_LEFT_FACT,
     UNMET_CONDITIONS_FACT,
+    UNRANKED_FACT,
     SealedEntry,
 )
 from suyton.domain.case_types import PROCEDURES
@@ -54,7 +58,8 @@ EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
     ExceptionKind.UNDONE: ExceptionRule(shown_facts=("member", "number_before", "own_rule")),
     ExceptionKind.LATE: ExceptionRule(),
     ExceptionKind.AGAINST_RECORD: ExceptionRule(
-        (UNMET_CONDITIONS_FACT,), shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT)
+        (UNMET_CONDITIONS_FACT, SIGNER_LEFT_FACT),
+        shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT, SIGNER_LEFT_FACT),
     ),
     ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
     ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in", "own_unit")),
@@ -62,11 +67,23 @@ EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
     ExceptionKind.CORRECTED: ExceptionRule(
         shown_facts=(
             *("number_before", "number", "day_of_receipt_before", "day_of_receipt", "before", "after"),
-            *("former_name", "new_name", "outcome"),
+            *(
+                "former_name",
+                "new_name",
+                "outcome",
+                CORRECTED_SCORES_FACT,
+                "joined",
+                "departed",
+                "new_leader",
+                "new_deputy",
+            ),
         )
     ),
     ExceptionKind.BY_PARENT: ExceptionRule((INHERITED_FROM_FACT,), shown_facts=(INHERITED_FROM_FACT,)),
     ExceptionKind.SKIPPED: ExceptionRule((OPEN_DOSSIERS_FACT,), shown_facts=("agency", OPEN_DOSSIERS_FACT)),
+    ExceptionKind.DISCRETION: ExceptionRule(
+        (ABOVE_CHECK_FACT, UNRANKED_FACT), shown_facts=(ABOVE_CHECK_FACT, UNRANKED_FACT, "chosen")
+    ),
 }
 
 

@@ -55,9 +55,14 @@ def deadline_in_working_days(start: datetime, days: int, rulebook: Rulebook) -> 
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
-def deadline_in_calendar_days(start: datetime, days: int) -> datetime:
-    """Return close of business, in UTC, on the ``days``-th calendar day after ``start``."""
+def deadline_in_calendar_days(start: datetime, days: int, rulebook: Rulebook) -> datetime:
+    """Return close of business, in UTC, on the ``days``-th calendar day after ``start``, or the next working day.
+
+    Source: Civil Code 2015 Art. 148.5, as a secondary source quotes it.
+    """
     day = to_local_date(start) + timedelta(days=days)
+    if rulebook.limits_end_on_working_days:
+        day = _add_working_days(day - _DAY, 1, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 

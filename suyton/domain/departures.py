@@ -16,6 +16,7 @@ class ExceptionKind(StrEnum):
     CORRECTED = "corrected"
     BY_PARENT = "by_parent"
     SKIPPED = "skipped"
+    DISCRETION = "discretion"
 
 
 @dataclass(frozen=True)
@@ -46,5 +47,6 @@ ON_PAPER = Departure(ExceptionKind.ON_PAPER)
 SUBSTITUTION = Departure(ExceptionKind.SUBSTITUTE)
 CORRECTION = Departure(ExceptionKind.CORRECTED)
 SKIP = Departure(ExceptionKind.SKIPPED)
+DISCRETION = Departure(ExceptionKind.DISCRETION)
 LATENESS = Departure(ExceptionKind.LATE, is_listed_with_case=True)
 EXCESS = Departure(ExceptionKind.OVER_ALLOWANCE, is_listed_with_case=True)

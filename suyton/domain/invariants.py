@@ -28,6 +28,7 @@ class Invariant(StrEnum):
     ONCE_ONLY = "once_only"
     NO_DEAD_END = "no_dead_end"
     OUTCOME_ANNOUNCED = "outcome_announced"
+    NOTICES_TRUE = "notices_true"
     VISIBILITY = "visibility"
     WITHIN_ALLOWANCE = "within_allowance"
     SAME_RULES = "same_rules"
@@ -39,7 +40,9 @@ class Invariant(StrEnum):
 
 
 _STATEMENTS = {
-    Invariant.ONE_VOICE: ("A member has one voice on each item, so no count exceeds the electorate."),
+    Invariant.ONE_VOICE: (
+        "A member has one voice on each item and a former member has none, so no count exceeds the electorate."
+    ),
     Invariant.TWO_ACCOUNTS: (
         "Nobody, in person or through a substitute, gives themselves a role, signs or issues on paper what they "
         "drafted, or confirms a count that they entered. A parent unit has no say for another member of its own "
@@ -54,7 +57,7 @@ _STATEMENTS = {
         "titles of one day, only the highest is paid."
     ),
     Invariant.ONE_SOURCE: (
-        "A case, its nominee's record and its decisions agree on whether the award stands, and on its number, date, name and kind of nominee. A case agrees with the count of its bloc."
+        "A case, its nominee's record and its decisions agree on whether the award stands, and on its number, date, name and kind of nominee. A case agrees with the count of its bloc. A unit is not nominated as a collective within itself."
     ),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
@@ -64,6 +67,7 @@ _STATEMENTS = {
     ),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
+    Invariant.NOTICES_TRUE: "Nobody's newest notice names a time that has changed, or a draft that another is to sign.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
     Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
     Invariant.SAME_RULES: "Cases share a sitting or a decision only if the rules that it applies to them are equal.",

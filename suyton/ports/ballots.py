@@ -78,6 +78,10 @@ class BallotBox(Protocol):
         """Record the turnout of a closed box and destroy its papers unopened; idempotent."""
         ...
 
+    def drop_absorbed_voters(self, at: datetime) -> None:
+        """Take the units off all open ballots whose vote would be a second one since a merger. Casting does so too."""
+        ...
+
     def list_voters(self, ballot_id: str) -> tuple[str, ...]:
         """List who has voted, not everyone on the roll."""
         ...

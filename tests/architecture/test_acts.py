@@ -24,6 +24,7 @@ from suyton.domain.nomination.requests import OnNomination
 from suyton.domain.nomination.signalled_acts import SIGNALLED_ACTS
 from suyton.domain.procedure import STATE_RESTORING_ACTS
 from suyton.domain.request import BaseRequest, Request, get_request_name, map_field_markers, map_input_field_types
+from suyton.domain.round.procedure import SCORES_ADOPTED
 from suyton.wording import LANGUAGES, Wording
 from tests.compatibility.published_names import list_temporal_names, read_snapshot
 from tests.domain import cases
@@ -223,7 +224,8 @@ def check_signal(row: Any) -> Iterator[str]:
     yield from check_texts({f"act.{row.act}", f"tag.{row.tag}"} | ({f"notice.{row.notice}"} if row.notice else set()))
     for noun in ("round", "sitting", "decision"):
         rows = CASE_TYPES[noun].procedure.transitions
-        causes = [one for one in rows for act in row.caused_by if one.act is act]
+        # Of the two rows that adopt scores, only the correction signals anything.
+        causes = [one for one in rows for act in row.caused_by if one.act is act and one.tag != SCORES_ADOPTED]
         file = f"suyton/domain/{noun}/outcomes.py"
         if causes and not re.search(rf"NominationAct\.{row.act.name}\b", (ROOT / file).read_text("utf-8")):
             yield f"{file}: its place in `derive_signals`"

@@ -28,6 +28,7 @@ place_on_fresh_ballot | awaiting_fresh_ballot       | process                 | 
 take_off_slate    | in_ballot                       | process                 | in_bloc           | reason
 acclaim           | in_ballot                       | process                 | acclaimed         |
 not_acclaim       | in_bloc, in_ballot, returned    | process                 | not_acclaimed     | reason
+readmit           | not_acclaimed                   | process                 | in_bloc           |
 report            | acclaimed                       | process                 | =                 |
 record_unit_decision | awaiting_unit_decision       | unit_officer            | awarded           |
 pass_appraisal    | in_appraisal                    | standing_officer        | =                 |
@@ -90,6 +91,8 @@ assign_checks     | scoring    | bloc_leader bloc_deputy              | =       
 cross_check_score | scoring    | unit_officer bloc_leader bloc_deputy | =         |
 extend_scoring    | scoring    | bloc_leader bloc_deputy              | =         | reason
 adopt_scores      | scoring    | bloc_leader bloc_deputy              | adopted   |
+adopt_scores      | adopted, balloting, tied, counted, reported | bloc_leader bloc_deputy | = | reason
+change_members    | launched, scoring, adopted, balloting, tied, counted | standing_officer | = | reason
 open_ballot       | adopted, counted, reported | bloc_leader bloc_deputy              | balloting |
 extend_ballot     | balloting  | bloc_leader bloc_deputy              | =         | reason
 record_count      | balloting  | process                              | counted   |

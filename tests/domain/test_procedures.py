@@ -83,7 +83,8 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
     "record": {("part_records", "record_joined"), ("correct_record_details", "record_joined")},
     "round": {
-        (act, "reported") for act in ("open_ballot", "enter_paper_count", "confirm_paper_count", "refuse_paper_count")
+        (act, "reported")
+        for act in ("adopt_scores", "open_ballot", "enter_paper_count", "confirm_paper_count", "refuse_paper_count")
     },
     "movement": {
         (act, "reviewed")
@@ -99,6 +100,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "nomination": {
         ("propose", "withdrawn"),
         ("resubmit", "refused"),
+        ("readmit", "not_acclaimed"),
         *(("annul_paper_vote", stage) for stage in ("not_acclaimed", "not_recommended")),
         ("correct", "awarded"),
         ("cancel_award", "awarded"),

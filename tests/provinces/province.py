@@ -112,8 +112,8 @@ class Province:
             assert (await self.wait_until_past(case, "awaiting_decision", "in_signing"))["stage"] == "awarded"
         return decision
 
-    async def read_paper(self, case, name):
-        answer = await self.office.ask(f"{case}/drawn/{name}")
+    async def read_paper(self, case, name, folder="drawn"):
+        answer = await self.office.ask(f"{case}/{folder}/{name}")
         assert answer.is_success, answer.text
         return text_of(answer.content)
 

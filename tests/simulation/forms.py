@@ -31,7 +31,7 @@ from tests.simulation.people import (
     WORKPLACES,
 )
 from tests.simulation.view import Case, View
-from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
+from tests.simulation.world import BLOC, COUNCIL, MEMBERS, PROVINCE, UNITS, make_file, refer_to
 from tests.support.papers.pki import Authority
 from tests.support.papers.plain_papers import SECRET, certificate_of, signed_by
 
@@ -324,6 +324,13 @@ def _rotate(form: Form) -> dict[str, Any]:
     return leaders | {"year": form.now.year + form.pick((0, 1))}
 
 
+def _change_members(form: Form) -> dict[str, Any]:
+    """Swap the leader and the deputy. Sometimes the last member leaves, or the other units of the bloc come back."""
+    members = form.pick((LEFT_OUT, LEFT_OUT, UNITS[:3], UNITS))
+    leaders = {"leader_unit_id": form.state.deputy_unit_id, "deputy_unit_id": form.state.leader_unit_id}
+    return leaders | {"member_unit_ids": members}
+
+
 def _set_rule(form: Form) -> dict[str, Any]:
     rule, value, award = form.pick(RULES)
     return {"rule": rule, "value": [value], "award_id": award, "is_checked": True}
@@ -370,7 +377,7 @@ def _count_on_paper(form: Form) -> dict[str, Any]:
     case = form.state
     if case.chain.startswith("round:"):
         waiting = form.view.list_states("nomination", "in_bloc", "awaiting_fresh_ballot")
-        standing, voters = [one.id for one in waiting if one.round_id == case.id], len(case.scores)
+        standing, voters = [one.id for one in waiting if one.round_id == case.id], len(case.voters)
         body = {}
     else:
         standing, voters = [one.nomination_id for one in case.agenda], case.members
@@ -434,6 +441,7 @@ WHOLE_FORMS = {
     "decision.hand_in_signed": _hand_in_signed,
     "assignment.assign": _assign,
     "bloc.rotate": _rotate,
+    "round.change_members": _change_members,
     "province.use_template": _use_template,
     "province.enter_authority": _enter_authority,
     "movement.set_last_day": lambda f: {"dossiers_due_on": LEFT_OUT, "conference_on": f.day(30), "days_before": 10},
@@ -455,7 +463,10 @@ def _reason(form: Form) -> str:
 
 
 def _present(form: Form) -> list[str]:
+    """Name those who were invited. Mostly the secretary knows who has left the council since."""
     seats = [seat.account_id for seat in form.state.seats]
+    if form.chance(0.8):
+        seats = [one for one in seats if form.view.actors[one].holds(Role.COUNCIL_MEMBER, COUNCIL, form.now)]
     absent = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
     came = [one.account_id for one in form.state.stand_ins if one.member_id in absent]
     return [one for one in seats if one not in absent] + came
@@ -504,7 +515,7 @@ def _facts(form: Form, *standings: str) -> list[str]:
 
 def _spare_account(form: Form) -> str:
     """Return an account that the province can do without."""
-    if not form.case.id.startswith(("nguoi-", "so-noi-vu-2")):
+    if not form.case.id.startswith(("nguoi-", "so-noi-vu-2", MEMBERS[-1])):
         raise NothingFits
     return form.case.id
 
@@ -521,7 +532,10 @@ def _number(form: Form) -> int:
 
 def _scores(form: Form) -> list[dict[str, Any]]:
     scored = (line for line in form.state.scores if line.self_score is not None)
-    return [{"unit_id": one.unit_id, "score": "95", "reason": _reason(form)} for one in scored]
+    if form.state.stage == "scoring":
+        return [{"unit_id": one.unit_id, "score": "95", "reason": _reason(form)} for one in scored]
+    corrected = form.pick(scored)
+    return [{"unit_id": corrected.unit_id, "score": "97" if corrected.final_score != 97 else "93", "reason": ""}]
 
 
 def _lines(form: Form) -> list[dict[str, Any]]:
@@ -621,7 +635,7 @@ BY_NAME = {
     "record.unit_id": lambda f: f.pick(one for one in UNITS if one != f.state.unit_id),
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,
-    "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),
+    "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS[:3] else [f.case.id]),
     "unit.parent_id": lambda f: f.pick(("", f.unit, f.unit, *UNITS[:2])),
     "unit.kind": lambda f: "department",
     "unit.name": lambda f: f"Sở số {f.number}",

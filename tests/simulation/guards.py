@@ -75,6 +75,10 @@ async def sitting_is_cancelled(d: Director) -> None:
     await d.do("sitting.cancel", await d.convene(await d.appraise(UNIT, FIGHTER, "merit")))
 
 
+async def draft_goes_to_another_signer(d: Director) -> None:
+    await d.do("decision.reassign", await d.draft(await d.appraise(UNIT)), signer_id="pho-chu-tich")
+
+
 async def outsider_reads_a_refusal(d: Director) -> None:
     case = await d.do("nomination.refuse", await d.propose(UNIT))
     await d.read(OUTSIDER, f"/nominations/{id_of(case)}")
@@ -157,9 +161,8 @@ GUARDS = {
         ),
     ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks.list_complaint_tasks", complaint_about_a_refusal),
-    Invariant.OUTCOME_ANNOUNCED: Guard(
-        "suyton.adapters.persistence.cases.member_notices._list_notice_codes_and_members", sitting_is_cancelled
-    ),
+    Invariant.OUTCOME_ANNOUNCED: Guard("suyton.domain.sitting.announcements.announce", sitting_is_cancelled),
+    Invariant.NOTICES_TRUE: Guard("suyton.domain.decision.announcements.announce", draft_goes_to_another_signer),
     Invariant.WITHIN_ALLOWANCE: Guard(
         "suyton.domain.nomination.allowance_use.AllowanceUse.lacks_place_for", two_awards_for_one_place
     ),

@@ -98,6 +98,40 @@ async def tied_bloc(d: Director) -> None:
     await d.vote(UNITS)
 
 
+async def changing_bloc(d: Director) -> None:
+    """One member is dissolved before the vote and one merged during it, and a wrong score is corrected."""
+    year = await d.do("round.open_round", year=2025)
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit)
+    await d.do("round.change_members", year)
+    scores = [{"unit_id": unit, "score": str(95 - place), "reason": "Chấm lại."} for place, unit in enumerate(UNITS)]
+    await d.do("round.adopt_scores", year, finals=scores)
+    for unit in UNITS[:2]:
+        await d.propose(unit, FLAG, "merit", round_id=id_of(year), allowance_reason="Vượt chỉ tiêu.")
+    await d.do("unit.dissolve", f"unit:{UNITS[3]}")
+    await d.do("round.open_ballot", year)
+    await d.do("round.adopt_scores", year, finals=[{"unit_id": UNITS[1], "score": "98"}], reason="Gõ nhầm.")
+    await d.do("round.open_ballot", year)
+    await d.do("unit.merge", f"unit:{UNITS[2]}", successor_id=UNITS[0])
+    await d.vote(UNITS[:1])
+    await d.attempt("ballot.cast", f"ballot:{d.states[year].ballot_id}", by=UNITS[0])
+    await d.vote(UNITS[1:2])
+
+
+async def changing_council(d: Director) -> None:
+    """A member is replaced after the convening, and the sitting moves to a day, to another, and back."""
+    *staying, leaves = MEMBERS
+    sitting, office = await d.convene(await d.appraise(UNITS[0], FIGHTER, "merit")), f"council_member/{COUNCIL}"
+    await d.do("account.admit_person", login="nguoi-moi", office=office, ends_on=None)
+    await d.do("account.relieve", f"account:{leaves}", office=office)
+    for days in (1, 2, 1):
+        await d.do("sitting.postpone", sitting, meets_at=f"{d.day(days)}T08:00:00+07:00")
+    await d.wait(1)
+    await d.attempt("sitting.record_presence", sitting, present=MEMBERS)
+    await d.do("sitting.record_presence", sitting, present=[*staying, "nguoi-moi"])
+    await d.vote([*staying, "nguoi-moi"])
+
+
 async def annulled_entries(d: Director) -> None:
     """A grant, its correction and its cancellation are each entered from paper, and annulled."""
     honoured, struck, leaves = [await d.appraise(unit) for unit in UNITS[:3]]
@@ -436,6 +470,8 @@ OPENINGS = (
     last_place_of_the_year,
     years_of_a_movement,
     shared_initiatives,
+    changing_bloc,
+    changing_council,
     advice_to_proposers,
     advice_to_signers,
 )

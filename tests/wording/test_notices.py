@@ -2,7 +2,7 @@
 
 import re
 from dataclasses import fields, replace
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
 from typing import Any
 
@@ -17,9 +17,7 @@ from suyton.adapters.persistence.audit.substitute_notices import build_absence_n
 from suyton.adapters.persistence.audit.undo_notices import make_undo_notice
 from suyton.adapters.persistence.cases.casework import build_casework_notices
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
-from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
 from suyton.adapters.persistence.cases.movements import build_movement_invitations
-from suyton.adapters.persistence.cases.void_notices import build_void_vote_notices
 from suyton.adapters.persistence.decisions.signer_notices import build_signer_notices
 from suyton.adapters.persistence.decisions.stalled_drafts import (
     make_clerk_print_request_notice,
@@ -29,6 +27,7 @@ from suyton.adapters.persistence.maintenance.scheduled_jobs import SERVICE_SUBJE
 from suyton.adapters.persistence.records.record_conflicts import make_conflict_notice
 from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
+from suyton.domain.decision.announcements import announce_decision
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import strike_nomination
 from suyton.domain.decision.notices import DecisionNotices
@@ -49,16 +48,18 @@ from suyton.domain.person import Person, PersonStage
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
+from suyton.domain.round.announcements import announce_round
 from suyton.domain.round.notices import RoundNotices
-from suyton.domain.round.procedure import RoundStage
-from suyton.domain.round.score_table import FinalScore, ScoreTable
+from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
+from suyton.domain.round.score_table import FinalScore, ScoreLine, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.announcements import announce_sitting
 from suyton.domain.sitting.notices import SittingNotices
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
-from suyton.domain.sitting.state import Opinion
+from suyton.domain.sitting.state import Opinion, StandIn
 from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
@@ -161,7 +162,11 @@ def round_notices() -> list[Notice]:
         *after(about, some(on_round.RefusePaperCount), before=pending),
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
         *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
-        *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
+        *after(
+            about,
+            on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),)),
+            before=replace(round_, stage=RoundStage.SCORING),
+        ),
         *about.list_registration_reminders(),
         *about.list_review_reminders(),
         *about.list_score_reminders(),
@@ -223,7 +228,30 @@ def member_notices():
     step = cases.apply_request(convened, Cancel(build_actor(Role.COUNCIL_SECRETARY), "Trùng lịch"))
     entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.build_document("other")),))
     for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
-        yield from build_council_member_notices(before, Step(after, step.entry))
+        yield from announce_sitting(before, Step(after, step.entry))
+    stand_in = StandIn(
+        convened.seats[0].account_id, "thay", "Người dự thay", "1/GUQ", NOW.date(), cases.build_document("other")
+    )
+    yield from announce_sitting(replace(convened, stand_ins=(stand_in,)), Step(convened, step.entry))
+    yield from announce_sitting(convened, Step(replace(convened, stage=SittingStage.CONCLUDED), step.entry))
+    for reason in ("", UNCOUNTED, "Không đủ phiếu"):
+        yield from announce_sitting(voting, Step(convened, replace(some_entry(), reason=reason)))
+
+
+def round_and_decision_announcements():
+    scoring, balloting, entry = build_round(RoundStage.SCORING), build_round(RoundStage.BALLOTING), some_entry()
+    later = NOW + timedelta(days=99)
+    yield from announce_round(scoring, Step(replace(scoring, scores_due_at=later), entry))
+    yield from announce_round(balloting, Step(replace(balloting, ballot_closes_at=later), entry))
+    emptied = replace(balloting, stage=RoundStage.COUNTED, tally=replace(tally(LineResult.CARRIED), lines=()))
+    yield from announce_round(balloting, Step(emptied, replace(entry, reason="")))
+    leaving = ScoreLine("roi-khoi", "Sở Rời khối", self_score=Decimal(90))
+    larger = replace(scoring, scores=(*scoring.scores, leaving))
+    yield from announce_round(larger, Step(scoring, replace(entry, tag=MEMBERS_CHANGED)))
+    yield from announce_round(larger, Step(larger, replace(entry, facts={"unranked": "x", "corrected_scores": "x"})))
+    for stage in (DecisionStage.IN_SIGNING, DecisionStage.SIGNED):
+        sent_back = replace(decision(), stage=DecisionStage.SENT_BACK)
+        yield from announce_decision(replace(decision(), stage=stage), Step(sent_back, entry))
 
 
 def substitute_notices():
@@ -274,7 +302,7 @@ def test_every_notice_says_a_whole_sentence():
         *assignment_notices(),
         *signer_notices(),
         *member_notices(),
-        *build_void_vote_notices(Step(sitting(SittingStage.CONVENED), replace(some_entry(), reason=UNCOUNTED))),
+        *round_and_decision_announcements(),
         *substitute_notices(),
         *home_unit_notices(),
         *parent_notices(),

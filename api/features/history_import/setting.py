@@ -9,6 +9,7 @@ from functools import cache
 from api.features.list_import.context import ImportContext
 from api.features.list_import.localized import Localized
 from suyton.domain.names import fold_for_search
+from suyton.domain.record.identity import strip_collective_words
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.text.office_phrases import is_job_title, is_unit_name
 from suyton.domain.text.phrases import match_start, normalize_phrase, split_at_first_separator
@@ -69,7 +70,7 @@ class UnitFinder:
 
     def _build_key(self, name: str) -> str:
         """Build a key without punctuation, “và” and the province's name, so that “Sở GDĐT” is “Sở GD&ĐT”."""
-        words = self._suffix.sub(" tỉnh", normalize_phrase(name, {"ubnd": "ủy ban nhân dân"}))
+        words = self._suffix.sub(" tỉnh", normalize_phrase(strip_collective_words(name), {"ubnd": "ủy ban nhân dân"}))
         return "".join(word for word in words.split() if word not in {"và", "va"})
 
     def _read_unit(self, name: str) -> Reading:

@@ -13,6 +13,7 @@ from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListForma
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
+from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.text import office_phrases as phrases
@@ -305,7 +306,7 @@ class _ProposalRefiner:
 
     def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated: str) -> Reading:
         subjects = rule.subjects if rule else tuple(SubjectKind)
-        if is_same_name(name, self.unit_name) and not stated:
+        if is_name_of_unit(name, [self.unit_name], "") and not stated:
             return Read(
                 phrases.guess_subject_kind(name)
                 if SubjectKind.ENTERPRISE in subjects and phrases.is_unit_name(name)

@@ -77,6 +77,7 @@ def list_rule_packs(ctx: SignedIn) -> Response:
             one for one in edition.provisions if one.origin is Origin.FILE and one.award_id not in edition.own_award_ids
         ],
         days=own.days,
+        calendar_years=ctx.rules_in_force.get_last_calendar_years(),
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-RECENT_CHANGES_SHOWN:],
         day_form=build_act_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
     )

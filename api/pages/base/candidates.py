@@ -110,5 +110,6 @@ def build_candidate_results(tally: Tally | None, opinions: Sequence[Opinion] = (
         return {}
     yes = Counter(id_ for one in opinions for id_, choice in one.choices.items() if choice is Choice.YES)
     return {
-        line.nomination_id: CandidateResult(line, tally.electorate, yes[line.nomination_id]) for line in tally.lines
+        line.nomination_id: CandidateResult(line, tally.get_electorate(line), yes[line.nomination_id])
+        for line in tally.lines
     }

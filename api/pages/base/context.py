@@ -40,6 +40,7 @@ from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from api.services.queries.explanations import DeadlineSources
+from api.services.queries.seats import with_current_seats
 from api.services.visibility import (
     check_visible,
     compute_visibility,
@@ -63,7 +64,8 @@ from suyton.adapters.persistence.queries.nomination_queries import NominationFil
 from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.decision import Decision, has_signer_left
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.documents import is_importable_table_kind, is_scanned_decision_kind
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
@@ -176,13 +178,22 @@ class PageContext(PageFormatter):
         return self.container.records.with_past_day(self.on)
 
     def get_visible_round(self, round_id: str) -> BlocRound:
-        return get_visible_round(self.queries_as_of_day, self.visibility, round_id)
+        round_ = get_visible_round(self.queries_as_of_day, self.visibility, round_id)
+        unit_ids = (line.unit_id for line in round_.scores)
+        return round_.with_endings(self.name_lookup.unit_histories.map_endings(unit_ids, self.on or self.today))
 
     def get_visible_sitting(self, sitting_id: str) -> Sitting:
-        return get_visible_sitting(self.queries_as_of_day, self.visibility, sitting_id)
+        sitting = get_visible_sitting(self.queries_as_of_day, self.visibility, sitting_id)
+        return sitting if self.on else with_current_seats(self.container.database, sitting, self.now)
 
     def get_visible_decision(self, decision_id: str) -> Decision:
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
+
+    def has_signer_left(self, decision: Decision) -> bool:
+        """Return whether a number given today would date a signed decision after its signer's time in office."""
+        if decision.stage is not DecisionStage.SIGNED:
+            return False
+        return has_signer_left(self.container.database.accounts.get_actor(decision.signer_id), decision, self.today)
 
     def load_case_summaries(self, cases: Collection[Nomination]) -> dict[str, CaseSummary]:
         if self.on:

@@ -21,6 +21,7 @@ from suyton.domain.record.identity import (
     SubjectIdentity,
     build_new_record_id,
     describe_record,
+    is_name_of_unit,
     match_identity,
 )
 from suyton.domain.record.record import SubjectRecord
@@ -112,7 +113,9 @@ def _find_nominee(ctx: PageContext, unit_id: str) -> Nominee:
     kind = find_choice(SubjectKind, params.get("subject_kind"))
     name = " ".join(params.get("subject_name", "").split())
     unit = records.subject(unit_id)
-    if (kind is None and not name) or is_same_name(name, ctx.name_lookup.get_unit_name(unit_id)):
+    unit_names = ctx.name_lookup.unit_histories.get_history(unit_id).all_names
+    province = ctx.container.records.get_province_of_unit(unit_id)
+    if (kind is None and not name) or is_name_of_unit(name, unit_names, province.name):
         return Nominee("", unit.kind, record=unit)
     if kind is None:  # a name was typed, and the preselected “the unit itself” was left
         same_name = (one.kind for one in records.subjects_of(unit_id) if is_same_name(one.name, name))

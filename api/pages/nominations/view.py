@@ -413,7 +413,7 @@ class NominationView:
         """The unit's scores in the round; None for a person, whom blocs do not score."""
         if self.bloc_round is None or self.nomination.subject_id:
             return None
-        return self.bloc_round.line(self.nomination.unit_id)
+        return self.bloc_round.find_line(self.nomination.unit_id)
 
     @property
     def rank_in_bloc(self) -> int:

@@ -125,6 +125,7 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         **facts,
         came=build_candidate_results(view.tally),
         arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
+        ties_by_scores=[*ties.list_ties_settled_by_scores(view.tally, ballot.rules)] if view.tally else [],
         entries=entries,
         opinions_due_at=_find_opinion_deadline(ctx.container.records, ballot),
         receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
@@ -158,13 +159,16 @@ class CandidateExit:
 
     way: Aside
     at: datetime
+    is_displaced: bool = False
 
 
 def _find_removed_candidates(records: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
     case_type, _, owner_id = round_or_sitting_chain.partition(":")
     if case_type == "round":
         withdrawn = records.get_round(owner_id).withdrawn
-        return {one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn}
+        return {
+            one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at, one.is_displaced) for one in withdrawn
+        }
     set_aside = records.get_sitting(owner_id).set_aside
     return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 

@@ -42,7 +42,14 @@ from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, LineResult, Meeting, Tally
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotPaperSection,
+    Candidate,
+    LineResult,
+    Meeting,
+    Tally,
+)
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.published import Revealing
@@ -60,15 +67,20 @@ from suyton.domain.round.ballot import (
     SlateExclusion,
     find_ballot_exclusion_reason,
     has_missed_ballot,
+    is_result_contested,
+    list_level_candidates,
     preview_bloc_ballot,
 )
 from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
+from suyton.domain.round.count import list_round_ties
+from suyton.domain.round.members import describe_bloc_year
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.plan import list_yearly_unit_merit_awards
-from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
+from suyton.domain.round.procedure import PROCEDURE, STAGES_BEFORE_ADOPTION, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import count_scores_awaited, may_cross_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import TieRule
 from suyton.domain.sitting.minutes import build_round_minutes
 from suyton.domain.units.kinds import is_award_open_to_unit_kind
 
@@ -84,7 +96,7 @@ ROUND_PAGE_REQUESTS = tuple(
 
 def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
     held = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now).scopes(Role.UNIT_OFFICER, ctx.now)
-    return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
+    return tuple(line.unit_id for line in round_.voters if line.unit_id in held)
 
 
 def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
@@ -128,8 +140,9 @@ def _render_plan_tab(ctx: PageContext, round_: BlocRound) -> Response:
 @router.get("/{round_id}/ballots")
 def list_round_ballots(round_id: str, ctx: SignedInAsOfDay) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    minutes = build_round_minutes(round_, find_case_rulebook(ctx, round_))
-    return render_round_tab(ctx, round_, "round/ballots.html", minutes=minutes)
+    rulebook = find_case_rulebook(ctx, round_)
+    minutes, settled = build_round_minutes(round_, rulebook), list_round_ties(round_, rulebook)
+    return render_round_tab(ctx, round_, "round/ballots.html", minutes=minutes, ties_by_scores=settled)
 
 
 @router.get("/{round_id}/papers")
@@ -166,7 +179,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
     )
     nominations = list_round_nominations(ctx, round_)
     awaiting_revote = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
-    acts = tuple(one for one in head["acts"] if _is_act_applicable(one, round_, awaiting_revote))
+    acts = tuple(one for one in head["acts"] if _is_act_applicable(one, round_, nominations))
     forms = _build_round_act_forms(ctx, round_, acts, units, nominations)
     cases = [round_.chain, *([f"ballot:{round_.ballot_id}"] if round_.ballot_id else [])]
     cases += [one.chain for one in awaiting_revote]
@@ -175,6 +188,8 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
     if RoundAct.OPEN_BALLOT in acts and any(one.act == FRESH_BALLOT_ACT for one in own_tasks):
         own_acts = {RoundAct.OPEN_BALLOT}  # the report comes after it
     first = next((one for one in forms if one.name in own_acts), None)
+    tasks = [one for case in cases for one in records.list_case_tasks(case)]
+    ended = {line.unit_id for line in round_.scores if line.ended_on}
     return ctx.render_page(
         template,
         **head,
@@ -186,12 +201,20 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         ways_on=[*_list_next_action_links(ctx, round_, acts, units), *_list_paper_count_links(ctx, round_, acts)],
         review=_build_ballot_preview(ctx, round_, acts, nominations),
         secrecy=_build_secrecy_warning(ctx, round_, acts, nominations),
-        awaited=[one for case in cases for one in records.list_case_tasks(case) if one not in own_tasks],
+        awaited=[
+            one for one in tasks if one not in own_tasks and (one.subject != round_.chain or one.scope_id not in ended)
+        ],
     )
 
 
+def may_adopt_scores(round_: BlocRound, nominations: Iterable[Nomination]) -> bool:
+    return not round_.has_result or is_result_contested(nominations)
+
+
 def list_adoption_notes(ctx: PageContext, round_: BlocRound) -> Iterator[str]:
-    """Say what the adoption of the scores waits for, or would do without."""
+    """Say what the first adoption of the scores waits for, or would do without."""
+    if round_.stage is not RoundStage.SCORING:
+        return
     if count_scores_awaited(round_, ctx.now):
         yield ctx.say("page.round.scores_awaited")
     elif unchecked := _count_unchecked_scores(round_):
@@ -205,16 +228,19 @@ def _count_unchecked_scores(round_: BlocRound) -> int:
 FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
 
 
-def _is_act_applicable(act: RoundAct, round_: BlocRound, awaiting_revote: Collection[Nomination]) -> bool:
+def _is_act_applicable(act: RoundAct, round_: BlocRound, nominations: Collection[Nomination]) -> bool:
     """Return whether an act that the stage allows has anything to apply to."""
     if find_pending_count(round_.paper_counts):
         return act is RoundAct.CONFIRM_PAPER_COUNT
     if act is RoundAct.CONFIRM_PAPER_COUNT:
         return False
+    if act is RoundAct.ADOPT_SCORES:
+        return may_adopt_scores(round_, nominations)
     if act is RoundAct.ENTER_PAPER_COUNT and round_.stage is RoundStage.TIED:
         return needs_second_ballot(round_.tally)
     if act in {RoundAct.OPEN_BALLOT, RoundAct.ENTER_PAPER_COUNT}:
-        return round_.stage is RoundStage.ADOPTED or bool(awaiting_revote)
+        awaits_revote = any(one.stage is NominationStage.AWAITING_FRESH_BALLOT for one in nominations)
+        return round_.stage is RoundStage.ADOPTED or awaits_revote
     if act is RoundAct.REPORT and round_.stage is RoundStage.TIED:
         return round_.second is not None and bool(round_.second.void)
     return True
@@ -253,7 +279,8 @@ def build_round_progress_steps(
     ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
     last = {sealed.entry.tag: ctx.build_deadline_view(sealed.entry.at).day for sealed in entries}
-    lines, unit_count = round_.scores, len(round_.scores)
+    lines = [line for line in round_.scores if line.ended_on is None or line.self_score is not None]
+    unit_count = len(lines)
     self_scored = sum(line.self_score is not None for line in lines)
     checked = sum(line.cross_score is not None for line in lines)
     registered = sum(line.registration is not None for line in lines)
@@ -329,7 +356,7 @@ def group_candidates_by_award(
 
     proposed = {one.unit_id for one in nominations}
     lines = [
-        *(build_candidate_row(one.unit_id, one) for one in nominations),
+        *(build_candidate_row(one.unit_id, one) for one in nominations if round_.find_line(one.unit_id)),
         *(build_candidate_row(one.unit_id) for one in round_.scores if one.unit_id not in proposed),
     ]
     lines.sort(key=lambda one: one.place or len(ranks_by_unit) + 1)
@@ -368,6 +395,8 @@ class BallotPreview:
     """Units that have no officer to cast their vote."""
     on_ties: tuple[ExplanationLine, ...]
     """How a tie for the last place is resolved, for each award that can have one."""
+    level: tuple[Sequence[Candidate], ...]
+    """The groups of candidates whose scores would not settle such a tie."""
 
     @property
     def max_winners(self) -> int:
@@ -391,14 +420,11 @@ def _build_ballot_preview(
         Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
     )
     silent = tuple(one.name for one in ballot.roll if one.id not in staffed)
-    return BallotPreview(ballot, needed, silent, tuple(_list_tie_rules(ballot, rulebook)))
-
-
-def _list_tie_rules(ballot: Ballot, rulebook: Rulebook) -> Iterator[ExplanationLine]:
-    """Yield the tie rule of each award that has more candidates than its quota."""
-    for part in paper_parts(ballot.slate, ballot.rules):
-        if part.rule.quota is not None and part.rule.quota < len(part.candidates):
-            yield explain_vote_rules(part.rule, rulebook.award(part.award_id).candidates)[-1]
+    parts = paper_parts(ballot.slate, ballot.rules)
+    contested = [one for one in parts if one.rule.quota is not None and one.rule.quota < len(one.candidates)]
+    by_scores = (one for one in contested if one.rule.tie is TieRule.RANKING)
+    level = tuple(group for one in by_scores for group in list_level_candidates(round_, one.candidates))
+    return BallotPreview(ballot, needed, silent, tuple(explain_vote_rules(one.rule)[-1] for one in contested), level)
 
 
 @dataclass(frozen=True)
@@ -430,9 +456,17 @@ def _list_next_action_links(
                 yield RoundLink(sheet, ctx.say("page.round.check", unit=line.unit_name), True)
     if any(can_unit_still_propose(round_, unit) and ctx.name_lookup.is_unit_active(unit) for unit in units):
         yield RoundLink(f"{round_url}/proposal", act("propose"))
-    if RoundAct.ADOPT_SCORES in acts and not count_scores_awaited(round_, ctx.now):
+    if RoundAct.ADOPT_SCORES in acts:
+        yield from _list_adoption_links(ctx, round_)
+
+
+def _list_adoption_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLink]:
+    url = f"/rounds/{round_.id}/scores"
+    if round_.stage is not RoundStage.SCORING:
+        yield RoundLink(f"{url}?correct=1#decide", ctx.say("page.scores.correct"))
+    elif not count_scores_awaited(round_, ctx.now):
         is_due = not _count_unchecked_scores(round_) or round_.scores_due_at <= ctx.now
-        yield RoundLink(f"{round_url}/scores#decide", act("adopt_scores"), is_due)
+        yield RoundLink(f"{url}#decide", ctx.get_label("act", RoundAct.ADOPT_SCORES), is_due)
 
 
 def _list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...]) -> Iterator[RoundLink]:
@@ -450,7 +484,7 @@ def _build_secrecy_warning(
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
     open_cases = [one for one in nominations if not one.is_closed]
-    return assess_vote_secrecy(ctx, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
+    return assess_vote_secrecy(ctx, open_cases, len(round_.voters), lambda award: award.bloc_ballot)
 
 
 def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
@@ -520,6 +554,9 @@ def _build_round_act_forms(
             hidden=[] if open_dossiers else ["reason"],
             reveals=True,
         ),
+        of_round.ChangeMembers: _build_members_form_options(ctx, round_)
+        if RoundAct.CHANGE_MEMBERS in acts
+        else FormOptions(),
         of_round.ExtendBallot: FormOptions(defaults={"until": round_.ballot_closes_at}),
         of_round.ReportRound: FormOptions(
             required={"remark": unsettled is not None},
@@ -556,6 +593,23 @@ def _build_round_act_forms(
     open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
     offered = [one for one in ROUND_PAGE_REQUESTS if one.act in open_now and one not in excluded]
     return build_fillable_act_forms(ctx, offered, offers)
+
+
+def _build_members_form_options(ctx: PageContext, round_: BlocRound) -> FormOptions:
+    """Offer the members and, until the scores are adopted, the province's units that are in no bloc that year."""
+    plan, names, database = describe_bloc_year(round_), ctx.name_lookup, ctx.container.database
+    may_join = round_.stage in STAGES_BEFORE_ADOPTION
+    taken = {*plan.member_unit_ids, *database.units.list_members_of_other_blocs(plan)}
+    of_province = database.records.list_administered_units(round_.province_id) if may_join else ()
+    unit_ids = [*plan.member_unit_ids, *(one for one in of_province if one not in taken and names.is_unit_active(one))]
+    leaders = names.list_unit_options([*filter(names.is_unit_active, unit_ids)])
+    defaults = {"leader_unit_id": plan.leader_unit_id, "deputy_unit_id": plan.deputy_unit_id}
+    return FormOptions(
+        {"leader_unit_id": leaders, "deputy_unit_id": leaders, "member_unit_ids": names.list_unit_options(unit_ids)},
+        {**defaults, "member_unit_ids": plan.member_unit_ids if may_join else ""},
+        lead=[ctx.say("page.round.members_lead" if may_join else "page.round.leaders_lead")],
+        hidden=[] if may_join else ["member_unit_ids"],
+    )
 
 
 def _build_cross_check_form_options(

@@ -15,10 +15,11 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criterion_points
 from api.pages.rounds import rounds
 from api.pages.rounds.leading_places import list_awards_of_leaders
+from api.pages.rounds.open_dossiers import list_round_nominations
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import SnapshotRoute
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundAct
+from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
     Check,
@@ -157,10 +158,14 @@ PROJECTOR_REFRESH_SECONDS = 15
 def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.get_visible_round(round_id)
     grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
-    is_adopter, rulebook = RoundAct.ADOPT_SCORES in head["acts"], rounds.find_case_rulebook(ctx, round_)
-    awaited = count_scores_awaited(round_, ctx.now)
-    # While scores are awaited, only whoever asks to give the missing ones gets the form.
-    may_adopt = is_adopter and (not awaited or "missing" in ctx.query_params or ctx.request.method == "POST")
+    rulebook, corrects = rounds.find_case_rulebook(ctx, round_), round_.stage is not RoundStage.SCORING
+    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and rounds.may_adopt_scores(
+        round_, list_round_nominations(ctx, round_)
+    )
+    awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
+    # While scores are awaited, and once they are adopted, only whoever asks for the form gets it.
+    is_asked_for = bool({"missing", "correct"} & {*ctx.query_params}) or ctx.request.method == "POST"
+    may_adopt = is_adopter and (is_asked_for or not (awaited or corrects))
     return ctx.render_page(
         "round/scores.html",
         **head,
@@ -168,14 +173,18 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         rulebook=rulebook,
         awards_of_leaders=list_awards_of_leaders(ctx, round_),
         may_adopt=may_adopt,
+        corrects=is_adopter and corrects,
+        raised=[] if corrects else [line for line in round_.scores if line.is_raised_since_check],
         scores_awaited=awaited,
         adoption_notes=[*rounds.list_adoption_notes(ctx, round_)] if is_adopter else [],
-        places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
+        places=_list_cells_to_decide(round_, grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
 
 
-def _list_differing_and_added_cells(grid: ScoreGrid, form: Form) -> list[ScoreCell]:
-    """List the cells to decide: those whose scores differ, and those added in the form."""
+def _list_cells_to_decide(round_: BlocRound, grid: ScoreGrid, form: Form) -> list[ScoreCell]:
+    """List the cells whose scores differ, and those added in the form. A correction of total scores lists all."""
+    if round_.stage is not RoundStage.SCORING and round_.table is None:
+        return [*grid.cells_by_key.values()]
     keys = (*form.get_fields_with_prefix(PICK), form.get_text("more"))
     cells, listed = grid.cells_by_key, grid.differing_cells
     return [*listed, *(cells[key] for key in dict.fromkeys(keys) if key in cells and cells[key] not in listed)]
@@ -202,10 +211,21 @@ async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     round_ = await run_in_threadpool(ctx.get_visible_round, round_id)
     grid = await run_in_threadpool(build_score_grid, ctx, round_)
     changes, remark = list(_parse_score_changes(form, grid)), form.get_text("remark")
+    # The form says what it was for, so that a first adoption which is sent again stays the same request.
+    corrects = bool(form.get_text("corrects"))
+    needs_reason = corrects or any(line.is_raised_since_check for line in round_.scores)
+    reason = form.require_text("reason") if needs_reason else ""
+    lines = [line for line in round_.scores if not corrects or any(unit == line.unit_id for unit, _ in changes)]
     request = (
-        AdoptSheets(ctx.actor, form.parse_whole_number("table_version"), _build_final_sheets(round_, changes), remark)
+        AdoptSheets(
+            ctx.actor,
+            form.parse_whole_number("table_version"),
+            _build_final_sheets(lines, changes),
+            remark,
+            reason=reason,
+        )
         if round_.table
-        else AdoptScores(ctx.actor, _build_final_totals(round_, changes), remark)
+        else AdoptScores(ctx.actor, _build_final_totals(lines, changes), remark, reason=reason)
     )
     return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
@@ -215,12 +235,13 @@ def _parse_score_changes(form: Form, grid: ScoreGrid) -> Iterator[tuple[str, She
     cells, reasons = grid.cells_by_key, form.get_fields_with_prefix(REASON)
     for key, pick in form.get_fields_with_prefix(PICK).items():
         cell = cells.get(key)
-        if cell is None:
+        if cell is None or pick == "none":
             continue
-        picked = {"own": cell.own, "cross": cell.cross}.get(pick)
+        picked = {"own": cell.own, "cross": cell.cross, "final": cell.final}.get(pick)
         label = cell.criterion.code or cell.unit.unit_name
         points = picked.points if picked else parse_criterion_points(form.get_text(POINTS + key), label)
-        if cell.latest_score is None or points != cell.latest_score.points:
+        standing = cell.final if form.get_text("corrects") else cell.cross or cell.own
+        if standing is None or points != standing.points:
             line = SheetLine(cell.criterion.code, points, reasons.get(key, ""))
             yield cell.unit.unit_id, line
 
@@ -228,17 +249,17 @@ def _parse_score_changes(form: Form, grid: ScoreGrid) -> Iterator[tuple[str, She
 ScoreChanges = Sequence[tuple[str, SheetLine]]
 
 
-def _build_final_sheets(round_: BlocRound, changes: ScoreChanges) -> tuple[FinalSheet, ...]:
+def _build_final_sheets(lines: Sequence[ScoreLine], changes: ScoreChanges) -> tuple[FinalSheet, ...]:
     """Build each unit's final sheet from the changes; a unit that submitted no sheet gets no score."""
     return tuple(
         FinalSheet(line.unit_id, tuple(one for unit, one in changes if unit == line.unit_id))
-        for line in round_.scores
+        for line in lines
         if line.self_sheet is not None
     )
 
 
-def _build_final_totals(round_: BlocRound, changes: ScoreChanges) -> tuple[FinalScore, ...]:
-    latest = {line.unit_id: FinalScore(line.unit_id, line.latest) for line in round_.scores if line.latest is not None}
+def _build_final_totals(lines: Sequence[ScoreLine], changes: ScoreChanges) -> tuple[FinalScore, ...]:
+    latest = {line.unit_id: FinalScore(line.unit_id, line.latest) for line in lines if line.latest is not None}
     changed = {unit: FinalScore(unit, one.points, one.reason) for unit, one in changes}
     return tuple((latest | changed).values())
 

@@ -4,6 +4,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
+from api.services.acts.current_members import ACTS_THAT_READ_MEMBERS, CurrentMembers
 from api.services.acts.openings import CaseOpener
 from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
 from api.services.acts.signing import SigningActs
@@ -50,6 +51,7 @@ from suyton.domain.rules import sharing
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.requests import AddItems, ConfirmPaperCount, EnterPaperCount, RecordPresence, RecordStandIn
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.ports import Rulebooks
 
@@ -70,6 +72,7 @@ class RequestEnricher:
 
     async def enrich_request(self, act: SentAct) -> Request[Any]:
         """Validate the request against the database and add the data that its workflow needs."""
+        act = replace(act, request=await self._add_current_members(act))
         match act.request:
             case DestroyDossier() | RecordHigherDecision() as request:
                 return await run_in_threadpool(self._add_retention_or_forwarding_date, act, request)
@@ -95,6 +98,19 @@ class RequestEnricher:
                 receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
         return act.request
+
+    async def _add_current_members(self, act: SentAct) -> Request[Any]:
+        if not isinstance(act.request, ACTS_THAT_READ_MEMBERS):
+            return act.request
+        case = await run_in_threadpool(self.sender.load_case, act)
+        members = CurrentMembers(self.database, datetime.now(UTC))
+        add = members.add_to_sitting_act if isinstance(case, Sitting) else members.add_to_round_act
+        try:
+            return await run_in_threadpool(add, case, act.request)
+        except DomainError:
+            if await self.sender.find_receipt_async(act) is None:
+                raise
+            return act.request  # a retry of an act that is recorded
 
     def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
         if receipt is None:

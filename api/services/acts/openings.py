@@ -373,7 +373,7 @@ class CaseOpener:
 
     def _build_sitting_case(self, sent_act: SentAct, opening: Convening) -> SittingCase:
         now = datetime.now(UTC)
-        council = self._database.accounts.get_council(opening.council_id, now)
+        council = self._database.accounts.get_council_for_sitting(opening.council_id, now)
         state = opening.build_empty_sitting(
             sent_act.case_id, council, self._records.get_province(council.province_id), now
         )

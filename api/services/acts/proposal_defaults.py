@@ -55,7 +55,7 @@ def fill_proposal_defaults(
         this_year = get_year_under_review(rules, today)
         year = fill_in_year(candidature, today, this_year).year
         rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
-    elif candidature.subject_name and not candidature.subject_id:
+    elif candidature.subject_name:
         round_ = records.get_round(candidature.round_id)
         year = this_year = round_.year
         rule = rulebooks.of(round_).award(candidature.award_id)
@@ -81,10 +81,10 @@ def fill_proposal_defaults(
 
 
 def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
-    """Return the fact ``round``: the year's round, open or not, of the bloc that the unit was last a member of."""
+    """Return the fact ``round``: the year's round, open or not, of the unit's last bloc; or say that it has none."""
     years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
     latest = next(years, None)
-    return {"round": build_round_id(latest.bloc_id, year)} if latest else {}
+    return {"round": build_round_id(latest.bloc_id, year)} if latest else {"variant": "no_bloc"}
 
 
 def _fill_nominee(

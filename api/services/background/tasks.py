@@ -25,6 +25,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.stalled_drafts import UnsignedDrafts
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.bulk_acts import BulkAct
@@ -32,6 +33,7 @@ from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, TemporalUnavailable, Unsettled
+from suyton.domain.sitting.announcements import invite_new_members
 from workflows.base.ids import build_update_id
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import VotersLeft, VotesCast
@@ -103,6 +105,30 @@ class DepartureWatch(PeriodicTask):
             if departed != self._signalled.get(sitting, ()):
                 await send_signal(self._client, sitting, SittingWorkflow.voters_left, VotersLeft(departed))
                 self._signalled[sitting] = departed
+
+
+class MemberWatch(PeriodicTask):
+    """Follows mergers and appointments, which can take effect without any act.
+
+    It invites new members of a council to its coming sittings, and takes merged units off open ballots.
+    """
+
+    name = "members"
+    pause_seconds = 30.0
+
+    def __init__(self, database: Database) -> None:
+        super().__init__()
+        self._database = database
+
+    async def run_once(self) -> None:
+        await run_in_threadpool(self._follow_changes, datetime.now(UTC))
+
+    def _follow_changes(self, now: datetime) -> None:
+        self._database.box.drop_absorbed_voters(now)
+        for sitting in self._database.records.list_open_sittings(EVERYTHING):
+            council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)
+            if notices := [*invite_new_members(sitting, council, now)]:
+                self._database.cases.notify(*notices)
 
 
 HEARTBEAT_SECONDS = 10.0

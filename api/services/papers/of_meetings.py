@@ -74,7 +74,9 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
         content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
     else:
         non_voters = _list_units_that_did_not_vote(sources, round_)
-        content = build_bloc_minutes(round_, counted_at, non_voters, office, awards, rulebook)
+        entries = [one.entry for one in sources.records.list_chain_entries(round_.chain)]
+        units = sources.records.get_unit_histories()
+        content = build_bloc_minutes(round_, counted_at, non_voters, office, awards, rulebook, entries, units)
     return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
 
@@ -91,7 +93,11 @@ def render_sitting_pdf(
         at = course.opened_at or sitting.stage_since
         holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
         secretaries = {account.id: account.name for account, _ in holders}
-        content = build_council_minutes(sitting, office, awards, course, secretaries)
+        at_start, at_end = (
+            {one.account_id for one in sources.accounts.get_council(sitting.council_id, time).seats}
+            for time in (at, sitting.stage_since)
+        )
+        content = build_council_minutes(sitting, office, awards, course, secretaries, at_start - at_end)
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
         content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
     else:

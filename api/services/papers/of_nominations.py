@@ -93,8 +93,8 @@ def _find_unit_score(sources: PaperSources, nomination: Nomination) -> UnitScore
     if not nomination.round_id or nomination.subject_id:
         return None
     round_ = sources.records.get_round(nomination.round_id)
-    line = round_.line(nomination.unit_id)
-    return None if line.self_score is None else UnitScore(line, round_.table)
+    line = round_.find_line(nomination.unit_id)
+    return None if line is None or line.self_score is None else UnitScore(line, round_.table)
 
 
 def render_nomination_docx(

@@ -7,6 +7,7 @@ from functools import cache
 from api.services.queries.case_summaries import load_case_summaries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.briefing import (
     BRIEFING_TAGS,
     Briefing,
@@ -15,6 +16,7 @@ from suyton.domain.decision.briefing import (
     list_unusual_facts,
 )
 from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.precedents import PRECEDENT_TAGS, list_earlier_acts, list_nominee_facts, list_source_chains
 from suyton.ports import Rulebooks
 
 
@@ -29,6 +31,8 @@ def load_briefings(
         one.nomination_id for decision in decisions if decision.kind.takes_from_lists for one in decision.standing
     )
     entries = records.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
+    chains = {chain for one in cases.values() for chain in list_source_chains(one, entries.get(one.chain, ()))}
+    sources, units = records.map_entries_by_chain([*chains], PRECEDENT_TAGS), records.get_unit_histories()
     summaries = load_case_summaries(records, rulebooks, visibility, cases.values())
     uses = database.allowances.list_uses(list(cases.values()))
     now = datetime.now(UTC)
@@ -47,24 +51,28 @@ def load_briefings(
 
     get_sitting = cache(records.get_sitting)
 
-    def brief_on_recipient(recipient: Recipient) -> RecipientBriefing:
+    def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
         label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)
         if case is None:
             doubts = renamings.get(recipient.nomination_id, ())
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
-        differing = get_sitting(case.sitting_id).differing if case.sitting_id else ()
+        sitting, own = get_sitting(case.sitting_id) if case.sitting_id else None, entries.get(case.chain, ())
         unusual = list_unusual_facts(
             case,
-            entries.get(case.chain, ()),
+            own,
             summaries[case.id],
             is_over_allowance=is_over,
-            differing=differing,
+            differing=sitting.differing if sitting else (),
             unmet=unmet[case.id],
             violations=violations[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
+            others=(
+                *list_earlier_acts(case, own, sources),
+                *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(now)),
+            ),
         )
         summary = summaries[case.id]
         return RecipientBriefing(recipient, label, summary.votes, unusual, summary.needs_vote, summary.results)
 
-    return {one.id: Briefing(tuple(map(brief_on_recipient, one.standing))) for one in decisions}
+    return {one.id: Briefing(tuple(brief_on_recipient(one, name) for name in one.standing)) for one in decisions}

@@ -180,6 +180,9 @@ class RulePacks:
     def list_source_packs(self) -> tuple[Pack, ...]:
         return self._packs
 
+    def get_last_calendar_years(self) -> tuple[int, int]:
+        return self.calendar.years[-1], self.calendar.swaps_known_to
+
     def list_editions(self) -> tuple[Edition, ...]:
         return self._editions
 

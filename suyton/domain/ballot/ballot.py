@@ -39,6 +39,8 @@ class Withdrawal:
 
     candidate: Candidate
     at: datetime
+    is_displaced: bool = False
+    """Whether it did not withdraw, but corrected scores have cost its unit the lead."""
 
 
 @dataclass(frozen=True)
@@ -161,6 +163,17 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     raise errors.NotOnRoll(ballot=ballot.id)
 
 
+def list_absorbed_voters(has_voted: Mapping[str, bool], successors: Mapping[str, str]) -> set[str]:
+    """List the units on a roll that lose their vote, since merged units have one between them.
+
+    That is the vote that is cast already, or else the successor's own. ``successors`` is by merged unit.
+    """
+    keepers: dict[str, str] = {}
+    for unit_id in sorted(has_voted, key=lambda one: (not has_voted[one], one in successors)):
+        keepers.setdefault(successors.get(unit_id, unit_id), unit_id)
+    return {one for one in has_voted if not has_voted[one]} - {*keepers.values()}
+
+
 class LineResult(StrEnum):
     """The result of the count for one candidate."""
 
@@ -193,6 +206,8 @@ class TallyLine:
     """The second ballot in which these votes were cast; empty for the tally's own ballot."""
     recused: int = 0
     """The number of voters who are recused because the nomination is their own."""
+    electorate: int = 0
+    """The electorate of that second ballot, if the members have changed since the first; otherwise 0."""
 
 
 @dataclass(frozen=True)
@@ -210,6 +225,9 @@ class Tally:
     def line(self, nomination_id: str) -> TallyLine:
         """Return a candidate's line. Raise KeyError if they were not on the slate."""
         return {line.nomination_id: line for line in self.lines}[nomination_id]
+
+    def get_electorate(self, line: TallyLine) -> int:
+        return line.electorate or self.electorate
 
     @property
     def counted_lines(self) -> tuple[TallyLine, ...]:

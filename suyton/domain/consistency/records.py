@@ -14,9 +14,11 @@ from suyton.domain.nomination.appraisal import build_honour_from_nomination, bui
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
+from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.record.naming import RecordNames, can_subject_be_both_kinds
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.organisation import UnitHistories
 
 
 def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
@@ -112,6 +114,21 @@ def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterat
     counts = not case.is_closed or case.stage is NominationStage.AWARDED
     if counts and not can_subject_be_both_kinds(kind, case.subject_kind):
         detail = f"its nominee is of the kind {case.subject_kind}, but its record of the kind {kind}"
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+
+
+def verify_collective_is_not_its_unit(
+    case: Nomination, units: UnitHistories, province_name: str
+) -> Iterator[Violation]:
+    """Check that a collective is not its unit under another wording, or a unit that joined it only in the award's year or later."""
+    merged = (
+        one
+        for one in units.list_units_merged_into(case.record_unit_id)
+        if one.ending and one.ending.ended_on.year >= case.year
+    )
+    names = [name for unit in (units.get_history(case.record_unit_id), *merged) for name in unit.all_names]
+    if is_name_of_unit(case.subject_name, names, province_name):
+        detail = "its nominee is recorded as a collective within a unit, but is that unit itself, or one merged into it"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
 
 

@@ -3,8 +3,9 @@
 from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime
 
+from suyton.domain.authority import Appointment
 from suyton.domain.ballot.ballot import LineResult, Tally
-from suyton.domain.ballot.paper_count import PaperCounts
+from suyton.domain.ballot.paper_count import PaperCounts, list_confirmed_counts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
@@ -14,9 +15,10 @@ from suyton.domain.sitting.state import Sitting
 _CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 
 
-def verify_votes_within_electorate(chain: str, tally: Tally | None, electorate: int) -> Iterator[Violation]:
+def verify_votes_within_electorate(chain: str, tally: Tally | None, members: int) -> Iterator[Violation]:
+    """Check each line against the ``members`` of the latest vote, or those of its own ballot if they were more."""
     for line in tally.lines if tally else ():
-        votes = line.yes + line.no + line.abstain
+        votes, electorate = line.yes + line.no + line.abstain, max(members, tally.get_electorate(line) if tally else 0)
         if votes > electorate:
             detail = f"{line.nomination_id} has {votes} votes of {electorate} voters"
             yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
@@ -51,6 +53,26 @@ def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str
         if twice:
             detail = f"{len(twice)} voted on {vote.nomination_id} both by paper and in writing"
             yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
+
+
+def verify_voters_were_members(
+    sitting: Sitting, opened_at: datetime | None, appointments: Mapping[str, Collection[Appointment]]
+) -> Iterator[Violation]:
+    """Check that nobody attended or answered in writing after leaving the council, if the sitting endorsed anybody."""
+    if sitting.tally is None or not any(line.result is LineResult.CARRIED for line in sitting.tally.lines):
+        return
+    on_paper = list_confirmed_counts(sitting.paper_counts)
+    took_part = [(one.account_id, one.at) for one in (*sitting.first_opinions, *sitting.opinions)]
+    took_part += [(one, count.held_at) for count in on_paper for one in count.present]
+    took_part += [(one, opened_at) for one in sitting.present if opened_at and not on_paper]
+    former = {account_id for account_id, at in took_part if _had_left(appointments.get(account_id, ()), at)}
+    if former:
+        detail = f"{len(former)} of those who attended or answered in writing had left the council"
+        yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
+
+
+def _had_left(appointments: Collection[Appointment], at: datetime) -> bool:
+    return bool(appointments) and all(one.valid_to is not None and one.valid_to <= at for one in appointments)
 
 
 def verify_cancellation_notified(

@@ -18,7 +18,8 @@ from suyton.domain.sitting.state import DifferingOpinion
 
 _OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)
 _RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
-BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS})
+LEFT_DRAFT_TAGS = list_audit_tags(NominationAct.SEND_BACK)
+BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS, *LEFT_DRAFT_TAGS})
 """The audit entries that `list_unusual_facts` reads."""
 
 
@@ -28,6 +29,12 @@ class UnusualKind(StrEnum):
     CONDITIONS_UNMET = "conditions_unmet"
     NAMESAKE = "namesake"
     VIOLATION = "violation"
+    STRUCK_BEFORE = "struck_before"
+    SENT_BACK_BEFORE = "sent_back_before"
+    NOMINEE_ENDED = "nominee_ended"
+    NAMED_LIKE_SIGNER = "named_like_signer"
+    NAMED_LIKE_VOTER = "named_like_voter"
+    SCORES_CORRECTED = "scores_corrected"
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
     OBJECTION = "objection"
@@ -41,6 +48,7 @@ class UnusualKind(StrEnum):
     LATENESS_WAIVED = "lateness_waived"
     RECEIPT_CHANGED = "receipt_changed"
     CHECK_OVERRIDDEN = "check_overridden"
+    CASTING_VOTE = "casting_vote"
     BLOC_VOTE_ON_PAPER = "bloc_vote_on_paper"
     COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
 
@@ -127,9 +135,10 @@ def list_unusual_facts(
     unmet: tuple[Finding, ...] = (),
     violations: Iterable[Violation] = (),
     is_prize_reduced: bool = False,
+    others: Iterable[UnusualFact] = (),
 ) -> tuple[UnusualFact, ...]:
     """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
-    found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries)]
+    found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
     found += [
         UnusualFact(UnusualKind.DIFFERING_OPINION, one.name, one.text)
         for one in differing

@@ -63,6 +63,7 @@ ENTRY_CORRECTED = "clerk:decision:entry_corrected"
 """The audit tag of the act that makes the database renumber a decision signed on paper."""
 NUMBER_RELEASED = "clerk:decision:number_released"
 SIGNED_FILE_HANDED_IN = "office:decision:signed"
+SENT_BACK, RECIPIENT_STRUCK = "signer:decision:sent_back", "signer:recipient:struck"
 ISSUED_ON_PAPER = "clerk:decision:issued_on_paper"
 ANNULMENT_REQUESTED = "clerk:decision:annulment_requested"
 ENTRY_ANNULLED = "signer:decision:entry_annulled"
@@ -153,11 +154,11 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.SEND_BACK, at={Stage.IN_SIGNING, Stage.SIGNED}, to=Stage.SENT_BACK, by=_SIGNER_ROLES,
-            tag="signer:decision:sent_back", needs_reason=True, departure=CORRECTION.only_at_stages(Stage.SIGNED),
+            tag=SENT_BACK, needs_reason=True, departure=CORRECTION.only_at_stages(Stage.SIGNED),
         ),
         define_transition(
             Act.STRIKE_RECIPIENT, at={Stage.IN_SIGNING}, by=_SIGNER_ROLES,
-            tag="signer:recipient:struck", needs_reason=True, departure=USUAL,
+            tag=RECIPIENT_STRUCK, needs_reason=True, departure=USUAL,
         ),
         define_transition(
             Act.WORD_MERIT, at={Stage.IN_SIGNING}, by=(Role.STANDING_OFFICER,),

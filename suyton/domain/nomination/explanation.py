@@ -27,14 +27,13 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Claim, SubjectRecord, Verdict
-from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.rules.terms import (
     Citation,
     CutOff,
     GeneralRuleId,
     Station,
     SubjectKind,
-    TieRule,
     UnitKind,
     is_subject_within_unit,
 )
@@ -329,7 +328,7 @@ def explain_station_rules(
             stands = build_explanation_line("candidates", award.citation, who=award.candidates.value)
             # The bloc's size is not known here, so only fixed numbers lower its quota.
             fixed = replace(award, allowances=tuple(one for one in award.allowances if not one.share))
-            return (stands, *explain_vote_rules(fixed.build_bloc_ballot_rule(bloc_id, 0), award.candidates))
+            return (stands, *explain_vote_rules(fixed.build_bloc_ballot_rule(bloc_id, 0)))
         case Station.UNIT_DECISION:
             return (build_explanation_line("unit_decides", source, by=by),)
         case Station.APPRAISAL:
@@ -350,9 +349,7 @@ def explain_station_rules(
     return (decides, build_explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
-def explain_vote_rules(
-    rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER
-) -> tuple[ExplanationLine, ...]:
+def explain_vote_rules(rule: BallotRule) -> tuple[ExplanationLine, ...]:
     found = [
         build_explanation_line(
             "vote_secret" if rule.secret else "vote_open",
@@ -363,10 +360,7 @@ def explain_vote_rules(
     ]
     if rule.quota is not None:
         code = "quota_voted_again" if rule.second_ballots else "quota"
-        # If only those in the first place are candidates, their scores are equal and cannot break a tie.
-        by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER and rule.quota == 1
-        tie = TieRule.NOBODY if by_equal_scores else rule.tie
-        found.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
+        found.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=rule.tie.value))
     return tuple(found)
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from suyton.domain.errors import HomeUnitMustPropose
 from suyton.domain.names import KnownNames
 from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.record.identity import is_bare_section, strip_collective_words
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, Station
 from suyton.domain.units.organisation import UnitHistories
@@ -42,9 +43,10 @@ def find_named_unit(candidature: Candidature, unit_names: KnownNames) -> tuple[s
 def find_unit_that_is_nominee(candidature: Candidature, unit_names: KnownNames) -> str:
     address = candidature.particulars.address
     is_elsewhere = address and not unit_names.find_code_by_name(address)
-    if candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or is_elsewhere:
+    if candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or is_elsewhere or is_bare_section(candidature.subject_name):
         return ""
-    return unit_names.find_code_by_name(candidature.subject_name)
+    name = candidature.subject_name
+    return unit_names.find_code_by_name(name) or unit_names.find_code_by_name(strip_collective_words(name))
 
 
 def _split_at_each_comma(text: str) -> Iterator[tuple[str, str]]:

@@ -19,7 +19,7 @@ class NominationStage(StrEnum):
     IN_BLOC = "in_bloc"
     IN_BALLOT = "in_ballot"
     AWAITING_FRESH_BALLOT = "awaiting_fresh_ballot"
-    """A complaint about its bloc's vote was upheld, so the vote is held again."""
+    """A complaint about its bloc's vote was upheld, or corrected scores let it stand, so the bloc votes again."""
     ACCLAIMED = "acclaimed"
     AWAITING_UNIT_DECISION = "awaiting_unit_decision"
     IN_APPRAISAL = "in_appraisal"
@@ -80,6 +80,7 @@ class NominationAct(StrEnum):
     TAKE_OFF_SLATE = "take_off_slate"
     ACCLAIM = "acclaim"
     NOT_ACCLAIM = "not_acclaim"
+    READMIT = "readmit"
     REPORT = "report"
     RECORD_UNIT_DECISION = "record_unit_decision"
     PASS_APPRAISAL = "pass_appraisal"  # noqa: S105 (an act, not a password)
@@ -221,7 +222,12 @@ PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
         define_transition(
             Act.NOT_ACCLAIM, at={Stage.IN_BLOC, Stage.IN_BALLOT, Stage.RETURNED}, to=Stage.NOT_ACCLAIMED, by=_PROCESS,
             tag="bloc:nomination:not_acclaimed", needs_reason=True, departure=USUAL, bloc_may_read=True,
-            signal="bloc_declined", caused_by=(*_BALLOT_OPENED, RoundAct.BREAK_TIE, RoundAct.REPORT),
+            signal="bloc_declined", caused_by=(*_BALLOT_OPENED, RoundAct.ADOPT_SCORES, RoundAct.BREAK_TIE, RoundAct.REPORT),
+        ),
+        define_transition(
+            Act.READMIT, at={Stage.NOT_ACCLAIMED}, to=Stage.IN_BLOC, by=_PROCESS,
+            tag="bloc:nomination:readmitted", departure=USUAL, bloc_may_read=True,
+            signal="readmitted", notice="nomination_readmitted", caused_by=(RoundAct.ADOPT_SCORES,),
         ),
         define_transition(
             Act.REPORT, at={Stage.ACCLAIMED}, to=_BY_ROUTE, by=_PROCESS,

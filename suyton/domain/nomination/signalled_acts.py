@@ -109,8 +109,21 @@ class TakenOffBallot(SignalledAct):
     acts = (NominationAct.TAKE_OFF_SLATE,)
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
-        votes_afresh = case.has_complained_rightly or case.paper_vote is Station.BLOC
+        votes_afresh = case.has_complained_rightly or case.is_readmitted_late or case.paper_vote is Station.BLOC
         return NominationStage.AWAITING_FRESH_BALLOT if votes_afresh else None
+
+
+class Readmitted(SignalledAct):
+    to: NominationStage
+    acts = (NominationAct.READMIT,)
+    example = {"to": "in_bloc"}
+
+    def leads_to(self, case: Nomination) -> NominationStage:
+        return self.to
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        is_late = self.to is NominationStage.AWAITING_FRESH_BALLOT
+        return Change(replace(case, is_readmitted_late=is_late), {"source": self.message.source})
 
 
 class VotedOn(SignalledAct):

@@ -148,7 +148,7 @@ def map_vote_results(
             no=line.no,
             abstain=line.abstain,
             recused=own,
-            not_cast=tally.electorate - line.yes - line.no - line.abstain - own,
+            not_cast=tally.get_electorate(tally.line(line.nomination_id)) - line.yes - line.no - line.abstain - own,
             counted_at=on_paper.held_at if on_paper else count_times.get(ballot_id),
             is_from_paper=on_paper is not None,
         )

@@ -14,6 +14,7 @@ from suyton.domain.names import (
     fold_for_search,
     is_same_name,
     may_be_same_name,
+    normalize_typed_text,
     strip_namesake_suffix,
 )
 from suyton.domain.record.fact_acts import Subject
@@ -22,6 +23,12 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
 _PREFIX = re.compile(r"(?i)^(đồng chí|đ/c|hộ gia đình|hộ(?= (ông|bà) )) ")
+_EVERYBODY = (
+    r"(?:(?:tap the|toan the|don vi|co quan|can bo|nhan dan|cong chuc|vien chuc|nguoi lao dong|chien s[iy]|giao vien"
+    r"|nhan vien|cong nhan(?: vien)?|dang bo,? chinh quyen|(?:cb|cc|vc|nld|cs|gv|nv|cnv?)+|va|cua|thuoc)\b[ ,:&/-]*)+"
+)
+"""Words, without diacritics, that mean the whole of a unit or its staff."""
+_WHOLE_OF = re.compile(rf"(?:{_EVERYBODY})?(?P<name>\w.*?)(?: ?[(,-] ?{_EVERYBODY}\)?)?")
 _ABBREVIATIONS = {
     "bvdk": "benh vien da khoa",
     "cp": "co phan",
@@ -187,6 +194,44 @@ def build_plain_name_key(name: str) -> str:
     """Build the key that a name shares with its other spellings: without diacritics, prefixes and abbreviations."""
     words = fold_for_search(build_name_key(_PREFIX.sub("", name))).split()
     return " ".join(_ABBREVIATIONS.get(word, word) for word in words)
+
+
+def strip_collective_words(name: str) -> str:
+    """Strip words such as “Tập thể” or “Nhân dân và cán bộ” from around a name; they mean the whole of what it names."""
+    composed = " ".join(normalize_typed_text(name).split())
+    found = _WHOLE_OF.fullmatch(fold_for_search(composed[:300]))
+    return composed[found.start("name") : found.end("name")] if found else name
+
+
+def is_bare_section(name: str) -> bool:
+    """Return whether a name is only a word such as “Thanh tra”, which every unit may have a section of."""
+    return _SECTION.fullmatch(fold_for_search(strip_collective_words(name))) is not None
+
+
+def is_name_of_unit(name: str, unit_names: Iterable[str], province_name: str) -> bool:
+    """Return whether a nominee's name, as that unit wrote it, means the unit itself.
+
+    So does the first part of a long name, such as “Sở Giáo dục” for “Sở Giáo dục và Đào tạo”.
+    """
+    whole = [*filter(None, unit_names)]
+    first_parts = (re.split(", | và | [-–&] ", one)[0] for one in whole)
+    known = (*whole, *(one for one in first_parts if len(one.split()) > 2))
+    return _build_unit_key(name, province_name) in {_build_unit_key(one, province_name) for one in known}
+
+
+def _build_unit_key(name: str, province_name: str) -> str:
+    """Build the key that “Tập thể Sở GD&ĐT tỉnh Sơn Hà” shares with “Sở GDĐT”, and “UBND xã An” with “Xã An”."""
+    words, province = (
+        build_plain_name_key(re.sub(r"\W", " ", normalize_typed_text(one)))
+        for one in (strip_collective_words(name), province_name)
+    )
+    place = re.escape(re.sub("^(tinh|thanh pho) ", "", province))
+    short = re.sub(
+        rf"^uy ban nhan dan (?=xa|phuong|dac khu|huyen|thi )|( tinh)? {place}$| {re.escape(province)}$| tinh$",
+        "",
+        words,
+    )
+    return "".join(word for word in short.split() if word != "va")
 
 
 def do_names_resemble(name: str, other: str) -> bool:

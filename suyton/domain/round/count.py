@@ -3,9 +3,10 @@
 from datetime import datetime
 
 from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.ballot.ballot import Ballot, Tally
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Tally
 from suyton.domain.ballot.box import BallotCount, BoxStatus, leave_out_candidates
 from suyton.domain.ballot.paper_count import find_paper_count
+from suyton.domain.ballot.ties import TieByScores, list_ties_settled_by_scores
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
@@ -23,7 +24,7 @@ def find_open_ballot(round_: BlocRound, rulebook: Rulebook) -> Ballot | None:
 
 def has_everyone_voted(round_: BlocRound, box: BoxStatus) -> bool:
     """Return whether every unit has voted, nobody can vote any more, or no candidate is left."""
-    return box.cast >= len(round_.scores) or box.is_closed or not bloc_round.list_unwithdrawn_candidates(round_)
+    return box.cast >= len(round_.voters) or box.is_closed or not bloc_round.list_unwithdrawn_candidates(round_)
 
 
 def is_vote_over(round_: BlocRound, box: BoxStatus, at: datetime) -> bool:
@@ -47,3 +48,11 @@ def record_result(round_: BlocRound, tally: Tally | None, act: Act) -> Step[Bloc
     if tally is None:
         return bloc_round.void_undecryptable_ballot(round_, act)
     return bloc_round.record_ballot_tally(round_, tally, act)
+
+
+def list_round_ties(round_: BlocRound, rulebook: Rulebook | None) -> list[TieByScores]:
+    """List the ties of the round's count that its scores settled; none if its rules are no longer available."""
+    if round_.tally is None or rulebook is None:
+        return []
+    rules = [AwardBallotRule(one.id, one.bloc_ballot) for one in rulebook.awards]
+    return [*list_ties_settled_by_scores(round_.tally, rules)]

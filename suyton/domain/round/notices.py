@@ -50,8 +50,8 @@ class RoundNotices(Notices[BlocRound]):
                 yield self._build_for_leader("ballot_closed", facts)
             case requests.TakeBackRoundAct() if before.last_act is not None:
                 facts = {"act": before.last_act.act}
-                yield from self._build_for_units("round_act_taken_back", facts, str(before.revision))
-            case Request() as request:
+                yield from self._build_for_units("round_act_taken_back", facts)
+            case Request() as request if not _is_correction(request, before):
                 yield from self._build_for_scoring_act(request)
         yield from self._build_for_returned_dossiers(before, cause)
         yield from super().list_since(before, cause)
@@ -76,8 +76,7 @@ class RoundNotices(Notices[BlocRound]):
     def _build_for_scoring_act(self, request: Request[BlocRound]) -> Iterator[Notice]:
         match request:
             case sheets.AdoptScoreTable() if self.case.table is not None:
-                version = str(self.case.table.version)
-                yield from self._build_for_units("score_table_adopted", {"version": version}, version)
+                yield from self._build_for_units("score_table_adopted", {"version": str(self.case.table.version)})
             case requests.AssignChecks():
                 yield from self._build_for_cross_checkers()
             case requests.CrossCheckScore() | sheets.CrossCheckSheet():
@@ -123,9 +122,9 @@ class RoundNotices(Notices[BlocRound]):
             if line.self_score is None:
                 yield self._build(code, Role.UNIT_OFFICER, line.unit_id, {"units": line.unit_name})
 
-    def _build_for_units(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
-        for line in self.case.scores:
-            yield self._build(code, Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
+    def _build_for_units(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Iterator[Notice]:
+        for line in self.case.voters:
+            yield self._build(code, Role.UNIT_OFFICER, line.unit_id, facts, variant=str(self.case.revision))
 
     def _build_for_leader(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
         leading = build_bloc_year_scope(self.case.bloc_id, self.case.year)
@@ -146,7 +145,7 @@ class RoundNotices(Notices[BlocRound]):
     @property
     def _common_facts(self) -> Mapping[str, str]:
         round_ = self.case
-        missing = (line.unit_name for line in round_.scores if line.self_score is None)
+        missing = (line.unit_name for line in round_.voters if line.self_score is None)
         return {
             "bloc": round_.bloc_name,
             "year": str(round_.year),
@@ -154,3 +153,8 @@ class RoundNotices(Notices[BlocRound]):
             "until": self._ballot_or_scores_deadline_iso,
             "units": ", ".join(missing),
         }
+
+
+def _is_correction(request: Request[BlocRound], before: BlocRound) -> bool:
+    """Return whether the act corrects adopted scores, which ``announcements.py`` announces."""
+    return isinstance(request, requests.Adoption) and before.stage is not RoundStage.SCORING

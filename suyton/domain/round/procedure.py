@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.departures import CORRECTION, ON_PAPER, SKIP, UNDO, USUAL
+from suyton.domain.departures import CORRECTION, DISCRETION, ON_PAPER, SKIP, UNDO, USUAL
 from suyton.domain.procedure import Procedure, define_transition
 
 
@@ -48,6 +48,7 @@ class RoundAct(StrEnum):
     ENTER_PAPER_COUNT = "enter_paper_count"
     CONFIRM_PAPER_COUNT = "confirm_paper_count"
     REFUSE_PAPER_COUNT = "refuse_paper_count"
+    CHANGE_MEMBERS = "change_members"
     TAKE_BACK = "take_back_round_act"
 
 
@@ -55,7 +56,11 @@ _LEADERS = (Role.BLOC_LEADER, Role.BLOC_DEPUTY)
 _COUNTERS = (*_LEADERS, Role.STANDING_OFFICER)
 _BEFORE_VOTE = {RoundStage.ADOPTED, RoundStage.TIED, RoundStage.COUNTED, RoundStage.REPORTED}
 """Stages in which a vote can be due. A count from paper never replaces a ballot that is open here."""
+STAGES_BEFORE_ADOPTION = {RoundStage.LAUNCHED, RoundStage.SCORING}
 
+SCORES_ADOPTED, SCORES_CORRECTED = "bloc:score:adopted", "bloc:score:corrected"
+MEMBERS_CHANGED, TIE_BROKEN = "standing:members:changed", "bloc:ballot:tie_broken"
+"""The audit tags of the acts that the minutes name."""
 
 Act = RoundAct
 Stage = RoundStage
@@ -110,7 +115,15 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
         ),
         define_transition(
             Act.ADOPT_SCORES, at={Stage.SCORING}, to=Stage.ADOPTED, by=_LEADERS,
-            tag="bloc:score:adopted", undone_by=Act.TAKE_BACK, departure=USUAL,
+            tag=SCORES_ADOPTED, undone_by=Act.TAKE_BACK, departure=USUAL,
+        ),
+        define_transition(
+            Act.ADOPT_SCORES, at={*_BEFORE_VOTE, Stage.BALLOTING}, by=_LEADERS,
+            tag=SCORES_CORRECTED, needs_reason=True, undone_by=Act.ADOPT_SCORES, departure=CORRECTION,
+        ),
+        define_transition(
+            Act.CHANGE_MEMBERS, at=set(Stage) - {Stage.NEW, Stage.REPORTED}, by=(Role.STANDING_OFFICER,),
+            tag=MEMBERS_CHANGED, needs_reason=True, undone_by=Act.CHANGE_MEMBERS, departure=CORRECTION,
         ),
         define_transition(
             Act.OPEN_BALLOT, at={Stage.ADOPTED, Stage.COUNTED, Stage.REPORTED}, to=Stage.BALLOTING, by=_LEADERS,
@@ -130,7 +143,7 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
         ),
         define_transition(
             Act.BREAK_TIE, at={Stage.TIED}, to=Stage.COUNTED, by=(Role.BLOC_LEADER,),
-            tag="bloc:ballot:tie_broken", needs_reason=True, departure=USUAL,
+            tag=TIE_BROKEN, needs_reason=True, departure=DISCRETION,
         ),
         define_transition(
             Act.HOLD_SECOND_BALLOT, at={Stage.TIED}, to=Stage.BALLOTING, by=(Role.BLOC_LEADER,),
@@ -179,5 +192,6 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
 
 A bloc that puts nobody forward (no nomination, or quorum missed repeatedly) reports without a
 ballot and gives a reason; otherwise its year could never end. The same applies to an unsettled tie.
-A ballot opened after the count is a fresh one, on the candidates whose complaints were upheld.
+A ballot opened after the count is a fresh one, on the candidates whose complaints were upheld,
+or whose units lead the bloc since its scores were corrected.
 """

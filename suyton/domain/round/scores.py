@@ -11,8 +11,9 @@ from datetime import datetime
 from decimal import Decimal
 
 from suyton.domain import errors
+from suyton.domain.audit import ABOVE_CHECK_FACT, CORRECTED_SCORES_FACT, UNRANKED_FACT
 from suyton.domain.authority import Actor, Role
-from suyton.domain.procedure import Change
+from suyton.domain.procedure import Change, drop_empty_values
 from suyton.domain.round import score_table
 from suyton.domain.round.bloc_round import BlocRound, with_unit_scores
 from suyton.domain.round.parents import limit_actor_to_round
@@ -148,7 +149,12 @@ def apply_self_score(round_: BlocRound, scale: Scale, filled: FilledSheet) -> Sc
     line = round_.line(filled.unit_id)
     scored = scale.validate_and_score(SheetKind.SELF, line, line.unit_id, filled)
     if (line.self_score, line.self_sheet) != (scored.total, scored.sheet_hash_and_points):
-        line = replace(line.unscored, self_score=scored.total, self_sheet=scored.sheet_hash_and_points)
+        line = replace(
+            line.unscored,
+            self_score=scored.total,
+            self_sheet=scored.sheet_hash_and_points,
+            earlier_cross_score=line.last_cross_score,
+        )
     return _build_score_change(round_, line, scored)
 
 
@@ -192,7 +198,7 @@ def _build_score_change(round_: BlocRound, line: ScoreLine, scored: SheetScore, 
 
 def count_scores_awaited(round_: BlocRound, at: datetime) -> int:
     """Count the units for whose score the adoption has to wait; after the deadline it waits for none."""
-    return sum(line.latest is None for line in round_.scores) if at < round_.scores_due_at else 0
+    return sum(line.latest is None for line in round_.voters) if at < round_.scores_due_at else 0
 
 
 def adopt_final_scores(
@@ -200,17 +206,52 @@ def adopt_final_scores(
 ) -> ScoredChange:
     """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
     given = {round_.line(final.unit_id).unit_id: final for final in finals}
-    missing = [line for line in round_.scores if line.unit_id not in given]
+    missing = [line for line in round_.voters if line.unit_id not in given]
     if missing and at < round_.scores_due_at:
         raise errors.ScoreMissing(
             units=errors.ListFact(line.unit_name for line in missing),
             unit_ids=errors.ListFact(line.unit_id for line in missing),
         )
+    scored = {
+        line.unit_id: (given[line.unit_id], scale.validate_and_score(SheetKind.FINAL, line, "", given[line.unit_id]))
+        for line in round_.scores
+        if line.unit_id in given
+    }
+    unranked = (f"{line.unit_name}: {line.latest}" for line in missing if line.latest is not None)
+    return _apply_final_scores(round_, scored, rulebook, {UNRANKED_FACT: "; ".join(unranked)})
+
+
+def correct_final_scores(
+    round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], reason: str, rulebook: Rulebook
+) -> ScoredChange:
+    """Replace adopted scores. A unit that is not named keeps its score, and ``reason`` explains any change without one.
+
+    Raises ScoresUnchanged if all stay as they are.
+    """
+    scored, changes = {}, []
+    for final in finals:
+        line = round_.line(final.unit_id)
+        adopted = replace(line.unscored, self_score=line.final_score, self_sheet=line.final_sheet)
+        lines = tuple(replace(one, reason=one.reason or reason) for one in final.lines)
+        explained = FilledSheet(line.unit_id, lines, final.reason or reason)
+        score = scale.validate_and_score(SheetKind.FINAL, adopted, "", explained)
+        if score.changes or score.total != line.final_score:
+            scored[line.unit_id] = explained, score
+            changes.append(
+                f"{line.unit_name}: {NO_SCORE if line.final_score is None else line.final_score} → {score.total}"
+            )
+    if not scored:
+        raise errors.ScoresUnchanged()
+    return _apply_final_scores(round_, scored, rulebook, {CORRECTED_SCORES_FACT: "; ".join(changes)})
+
+
+def _apply_final_scores(
+    round_: BlocRound, scores: Mapping[str, tuple[FilledSheet, SheetScore]], rulebook: Rulebook, noted: dict[str, str]
+) -> ScoredChange:
     facts: dict[str, str] = {}
-    sheets = []
-    for line in (line for line in round_.scores if line.unit_id in given):
-        unit, final = line.unit_id, given[line.unit_id]
-        scored = scale.validate_and_score(SheetKind.FINAL, line, "", final)
+    sheets, above_check = [], []
+    for unit, (final, scored) in scores.items():
+        line = round_.line(unit)
         adopted = replace(
             line, final_score=scored.total, final_sheet=scored.sheet_hash_and_points, final_reason=final.reason
         )
@@ -221,10 +262,14 @@ def adopt_final_scores(
             facts |= {f"{unit}:{name}": value for name, value in sheet_facts.items()}
         elif final.reason:
             facts[f"{unit}:reason"] = final.reason
+        if line.is_above_check(scored.total):
+            why = final.reason or score_table.join_sheet_reasons(final.lines)
+            above_check.append(f"{line.unit_name}: {line.last_cross_score} → {scored.total}" + (why and f" ({why})"))
     if round_.table:
         for unit, rank in rank_units_with_tie_break(round_.scores, round_.table, rulebook).items():
             round_ = with_unit_scores(round_, replace(round_.line(unit), place=rank))
             facts[f"{unit}:place"] = str(rank)
+    facts |= drop_empty_values(noted | {ABOVE_CHECK_FACT: "; ".join(above_check)})
     return ScoredChange(round_, facts, tuple(sheets))
 
 

@@ -316,6 +316,8 @@ class Rulebook:
     """The kinds of unit whose yearly merit is that of the school year which ends in the award year."""
     bloc_score_maxima: Mapping[str, Limit] = field(default_factory=dict)
     """The scales that replace ``score_maximum``, by bloc id."""
+    limits_end_on_working_days: bool = False
+    """Whether a limit in calendar days moves past a day off. False in the rules that older cases carry."""
 
     def only(self, award_ids: Iterable[str]) -> "Rulebook":
         """Return a copy with only these awards, for a case to carry."""
@@ -332,6 +334,7 @@ class Rulebook:
             self,
             days_off=newest.days_off,
             days_worked=newest.days_worked,
+            limits_end_on_working_days=newest.limits_end_on_working_days,
             base_wages=newest.base_wages,
             prize_rounding=newest.prize_rounding,
         )

@@ -54,7 +54,7 @@ class MinutesData:
 
     subject: str
     members: int
-    """The voting membership frozen at convening."""
+    """The voting membership when the latest vote opened."""
     electorate: int
     """The number of members on which the count was based."""
     quorum_needed: int
@@ -142,10 +142,9 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     dropping = {one.id for one in awards if one.bloc_ballot.recusal is Recusal.DROPS}
 
     def build_candidate_minutes(line: TallyLine) -> LineMinutes:
-        vote_base = tally.electorate - (line.recused if line.award_id in dropping else 0)
-        return _build_vote_figures(
-            line, vote_base, tally.electorate, 0, returned=None if line.ballot_id else tally.cast
-        )
+        electorate = tally.get_electorate(line)
+        vote_base = electorate - (line.recused if line.award_id in dropping else 0)
+        return _build_vote_figures(line, vote_base, electorate, 0, returned=None if line.ballot_id else tally.cast)
 
     lines = tuple(map(build_candidate_minutes, tally.counted_lines))
     return RoundMinutes(
@@ -167,10 +166,10 @@ def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine) -> Line
         given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
     if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
-        return _build_vote_figures(line, tally.electorate, len(sitting.roll), count.written_opinions)
+        return _build_vote_figures(line, tally.get_electorate(line), len(sitting.roll), count.written_opinions)
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else len(sitting.roll)
-    return _build_vote_figures(line, tally.electorate, issued, opinions)
+    return _build_vote_figures(line, tally.get_electorate(line), issued, opinions)
 
 
 def _build_vote_figures(
@@ -180,6 +179,7 @@ def _build_vote_figures(
     answers = line.yes + line.no + line.abstain
     if returned is None:
         returned = answers - opinion_count
+    papers_issued = max(papers_issued, returned)  # some voters of a first ballot may have left before the second
     return LineMinutes(
         nomination_id=line.nomination_id,
         name=line.unit_name,

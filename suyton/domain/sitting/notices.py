@@ -7,6 +7,7 @@ from suyton.domain.ballot.ballot import Turnout
 from suyton.domain.errors import DomainError
 from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices, describe_tie
 from suyton.domain.sitting import requests
+from suyton.domain.sitting.announcements import describe_sitting
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
@@ -27,18 +28,20 @@ class SittingNotices(Notices[Sitting]):
         yield self._build(refusal.code, Role.STANDING_OFFICER, office, refusal.facts, variant=ballot)
 
     def list_since(self, before: Sitting, cause: Cause) -> Iterator[Notice]:
+        revision = str(self.case.revision)  # a time may recur, so it does not make a notice new
         match cause:
             case requests.Convene():
                 yield from self._build_for_members("sitting_convened")
             case requests.AddItems(nomination_ids=nomination_ids):
                 yield from self._build_items_added(nomination_ids)
             case requests.Postpone(reason=reason):
-                yield from self._build_for_members("sitting_postponed", {"reason": reason})
+                yield from self._build_for_members("sitting_postponed", {"reason": reason}, revision)
             case requests.RecordPresence() if self.case.stage is not SittingStage.VOTING:
-                yield from self._build_for_members("sitting_postponed")
+                yield from self._build_for_members("sitting_postponed", variant=revision)
             case requests.RecordPresence() | requests.CorrectPresence() | requests.HoldSecondBallot():
-                # The variant makes this a new notice if the vote is reopened after a postponement.
-                yield from self._build_opinion_requests(str(self.case.times_postponed or ""))
+                # The variant makes this a new notice for each vote, but not for each correction.
+                second = f"again{self.case.second.number}" if self.case.second else ""
+                yield from self._build_opinion_requests(f"{self.case.times_postponed or ''}{second}")
             case requests.EnterPaperCount() | requests.RefusePaperCount() as entry:
                 yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
             case requests.TakeBackSittingAct():
@@ -46,7 +49,7 @@ class SittingNotices(Notices[Sitting]):
         yield from super().list_since(before, cause)
         if before.stage is SittingStage.VOTING and self.case.stage is SittingStage.TIED:
             code, facts = describe_tie(self.case.tally)
-            yield from (self._build_for_member(code, seat.account_id, facts) for seat in self.case.chairing)
+            yield from (self._build_for_member(code, seat.account_id, facts, revision) for seat in self.case.chairing)
 
     def _build_items_added(self, nomination_ids: Collection[str]) -> Iterator[Notice]:
         case = self.case
@@ -59,8 +62,8 @@ class SittingNotices(Notices[Sitting]):
         if before.last_act is None or before.last_act.act == SittingAct.RECORD_OPINION:
             return  # only its member is told of an undone opinion
         facts, variant = {"act": before.last_act.act}, str(before.revision)
-        for seat in before.seats:
-            yield self._build_for_member("sitting_act_taken_back", seat.account_id, facts, variant)
+        for account_id in self.case.invitee_ids:
+            yield self._build_for_member("sitting_act_taken_back", account_id, facts, variant)
 
     def _build_opinion_requests(self, variant: str) -> Iterator[Notice]:
         """Build the notices that ask members for written opinions on the items that they miss."""
@@ -68,8 +71,8 @@ class SittingNotices(Notices[Sitting]):
             yield self._build_for_member("opinion_asked", seat.account_id, variant=variant)
 
     def _build_for_members(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
-        for seat in self.case.seats:
-            yield self._build_for_member(code, seat.account_id, facts, variant)
+        for account_id in self.case.invitee_ids:
+            yield self._build_for_member(code, account_id, facts, variant)
 
     def _build_for_member(
         self, code: str, account_id: str, facts: Mapping[str, str] = NO_FACTS, variant: str = ""
@@ -83,11 +86,4 @@ class SittingNotices(Notices[Sitting]):
 
     @property
     def _common_facts(self) -> Mapping[str, str]:
-        sitting = self.case
-        return {
-            "council": sitting.council_name,
-            "title": sitting.council_name,
-            "meets_at": sitting.meets_at.isoformat(),
-            "until": self._deduplication_key,
-            "reason": "",
-        }
+        return describe_sitting(self.case) | {"reason": ""}

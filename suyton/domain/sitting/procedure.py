@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.departures import CORRECTION, ON_PAPER, SUBSTITUTION, UNDO, USUAL
+from suyton.domain.departures import CORRECTION, DISCRETION, ON_PAPER, SUBSTITUTION, UNDO, USUAL
 from suyton.domain.procedure import Procedure, define_transition
 
 
@@ -56,6 +56,9 @@ _BEFORE_VOTE = {SittingStage.CONVENED, SittingStage.TIED}
 """Stages in which a vote can be due. A count from paper never replaces a ballot that is open here."""
 
 
+OPENED, TIE_BROKEN = "council:sitting:opened", "council:sitting:tie_broken"
+STAND_IN_RECORDED = "council:stand_in:recorded"
+
 Act = SittingAct
 Stage = SittingStage
 
@@ -81,7 +84,7 @@ PROCEDURE: Procedure[SittingAct, SittingStage] = Procedure(
         ),
         define_transition(
             Act.RECORD_PRESENCE, at={Stage.CONVENED}, to=Stage.VOTING, by=_OFFICE_ROLES,
-            tag="council:sitting:opened", undone_by=Act.TAKE_BACK, departure=USUAL,
+            tag=OPENED, undone_by=Act.TAKE_BACK, departure=USUAL,
         ),
         define_transition(
             Act.CORRECT_PRESENCE, at={Stage.VOTING}, by=_OFFICE_ROLES,
@@ -117,7 +120,7 @@ PROCEDURE: Procedure[SittingAct, SittingStage] = Procedure(
         ),
         define_transition(
             Act.BREAK_TIE, at={Stage.TIED}, to=Stage.CONCLUDED, by=(Role.COUNCIL_MEMBER,),
-            tag="council:sitting:tie_broken", needs_reason=True, departure=USUAL,
+            tag=TIE_BROKEN, needs_reason=True, departure=DISCRETION,
         ),
         define_transition(
             Act.HOLD_SECOND_BALLOT, at={Stage.TIED}, to=Stage.VOTING, by=(Role.COUNCIL_MEMBER,),
@@ -125,7 +128,7 @@ PROCEDURE: Procedure[SittingAct, SittingStage] = Procedure(
         ),
         define_transition(
             Act.RECORD_STAND_IN, at={Stage.CONVENED}, by=_OFFICE_ROLES,
-            tag="council:stand_in:recorded", undone_by=Act.TAKE_BACK, departure=SUBSTITUTION,
+            tag=STAND_IN_RECORDED, undone_by=Act.TAKE_BACK, departure=SUBSTITUTION,
         ),
         define_transition(
             Act.RECORD_DIFFERING, at={Stage.VOTING, Stage.TIED}, by=(Role.COUNCIL_MEMBER,),

@@ -23,7 +23,7 @@ class BlocYearStage(StrEnum):
     NEW = "new"
     PLANNED = "planned"
     BEGUN = "begun"
-    """The year's round is open, and its leaders can no longer change."""
+    """The year's round is open, so its members and leaders are changed there."""
 
 
 class BlocAct(StrEnum):
@@ -119,6 +119,21 @@ def set_bloc_leaders_and_members(
     (of leader or deputy), MemberElsewhere, or OwnUnitGains if the actor would become leader or deputy.
     """
     permission = PROCEDURE.permit(BlocAct.ROTATE, stage, act.actor, role_scopes, act.at)
+    check_bloc_year(plan, units, act, other_bloc_members)
+    chain = format_bloc_chain_name(plan.bloc_id)
+    return Step(plan, build_audit_entry(permission, act, chain, stage, stage, build_bloc_year_facts(plan)))
+
+
+def build_bloc_year_facts(plan: BlocYear) -> dict[str, str]:
+    return {
+        "year": str(plan.year),
+        "leader": plan.leader_unit_id,
+        "deputy": plan.deputy_unit_id,
+        "member_units": ", ".join(plan.member_unit_ids),
+    }
+
+
+def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_members: Collection[str]) -> None:
     leader_unit_id, deputy_unit_id = plan.leader_unit_id, plan.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
         raise LeadersAlike()
@@ -131,14 +146,6 @@ def set_bloc_leaders_and_members(
         if unit_id in other_bloc_members:
             raise MemberElsewhere(unit=units.get_history(unit_id).name_on(day))
     _check_no_lead_gained(plan, units, act)
-    facts = {
-        "year": str(plan.year),
-        "leader": leader_unit_id,
-        "deputy": deputy_unit_id,
-        "member_units": ", ".join(plan.member_unit_ids),
-    }
-    entry = build_audit_entry(permission, act, format_bloc_chain_name(plan.bloc_id), stage, stage, facts)
-    return Step(plan, entry)
 
 
 def _check_no_lead_gained(plan: BlocYear, units: UnitHistories, act: Act) -> None:

@@ -1,6 +1,6 @@
 """The province's bodies: units, blocs, the standing body and the emulation council."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 
@@ -64,6 +64,9 @@ class Seat:
     """Whether the seat votes and counts as a member; a non-member secretary does not."""
 
 
+_STAND_IN = "stand_in"
+
+
 @dataclass(frozen=True)
 class Council:
     """The provincial emulation council; it advises and does not decide (Law 06/2022 Art. 90.4)."""
@@ -78,7 +81,15 @@ class Council:
         """Return the seats of the whole council, or of its standing committee."""
         if body is Station.STANDING_COMMITTEE:
             return tuple(seat for seat in self.seats if seat.on_committee)
-        return self.seats
+        return tuple(seat for seat in self.seats if seat.post != _STAND_IN)
+
+    def with_stand_ins(self, account_ids: Collection[str]) -> "Council":
+        """Mark those who hold a member's role only in order to stand in, and so have no seat of their own."""
+        seats = (
+            replace(one, post=_STAND_IN) if one.account_id in account_ids and one.post == "member" else one
+            for one in self.seats
+        )
+        return replace(self, seats=tuple(seats))
 
 
 @dataclass(frozen=True)
@@ -176,6 +187,11 @@ class UnitHistories:
             raise Unknown(noun="unit", id=unit_id)
         return self.by_id[unit_id]
 
+    def map_endings(self, unit_ids: Iterable[str], day: date) -> dict[str, date]:
+        """Map those of the units that have ended by ``day`` to their first day of non-existence."""
+        endings = ((one, self.by_id[one].ending) for one in unit_ids if one in self.by_id)
+        return {unit_id: ending.ended_on for unit_id, ending in endings if ending and ending.ended_on <= day}
+
     def find_kind(self, unit_id: str) -> UnitKind | None:
         return self.by_id[unit_id].kind if unit_id in self.by_id else None
 
@@ -266,16 +282,42 @@ def derive_merged_province_roles(
     )
 
 
-def derive_bloc_roles(appointments: Iterable[Appointment], years: Iterable[BlocYear]) -> tuple[Appointment, ...]:
-    """Derive yearly bloc leader and deputy appointments from a user's unit officer roles."""
-    known = tuple(years)
-    return tuple(
-        replace(one, role=role, scope_id=build_bloc_year_scope(year.bloc_id, year.year))
-        for one in appointments
-        if one.role is Role.UNIT_OFFICER
-        for year in known
-        for role, unit_id in ((Role.BLOC_LEADER, year.leader_unit_id), (Role.BLOC_DEPUTY, year.deputy_unit_id))
-        if unit_id == one.scope_id
+def derive_bloc_roles(
+    appointments: Iterable[Appointment], years: Iterable[BlocYear], units: UnitHistories = UnitHistories()
+) -> tuple[Appointment, ...]:
+    """Derive yearly bloc leader and deputy appointments from a user's unit officer roles.
+
+    They end when the unit is dissolved, or merged into one outside the bloc. The deputy then leads, until the standing
+    body names another leader.
+    """
+    officer, derived = [one for one in appointments if one.role is Role.UNIT_OFFICER], []
+    for year in years:
+        leader, deputy = year.leader_unit_id, year.deputy_unit_id
+        posts = [(Role.BLOC_LEADER, leader, _EVER), (Role.BLOC_DEPUTY, deputy, _EVER)]
+        if vacant_from := _find_time_of_leaving(units, year, leader):
+            posts.append((Role.BLOC_LEADER, deputy, vacant_from))
+        derived += [
+            replace(
+                one,
+                role=role,
+                scope_id=build_bloc_year_scope(year.bloc_id, year.year),
+                valid_from=max(one.valid_from, since),
+                valid_to=min(filter(None, (one.valid_to, _find_time_of_leaving(units, year, unit_id))), default=None),
+            )
+            for role, unit_id, since in posts
+            for one in officer
+            if one.scope_id == unit_id
+        ]
+    return tuple(derived)
+
+
+_EVER = datetime.min.replace(tzinfo=UTC)
+
+
+def _find_time_of_leaving(units: UnitHistories, year: BlocYear, unit_id: str) -> datetime | None:
+    ending = units.by_id[unit_id].ending if unit_id in units.by_id else None
+    return (
+        local_midnight_in_utc(ending.ended_on) if ending and ending.successor_id not in year.member_unit_ids else None
     )
 
 

@@ -71,11 +71,13 @@ def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
 
 
 def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
-    """The 19th of January 2026 lies before Tết, when 20 working days were 35 days."""
+    """The 19th of January 2026 lies before Tết, when 20 working days were 35 days. The 30th day is in its holidays."""
     rules = load_rule_packs().select_rulebook_for_year(2026)
     begun = datetime(2026, 1, 19, 2, tzinfo=UTC)
     due = [complaint_answer_deadline(begun, rules), artefact_exchange_deadline(begun, rules)]
-    assert [one and one.date() for one in due] == [date(2026, 2, 18), date(2026, 2, 3)]
+    assert [one and one.date() for one in due] == [date(2026, 2, 23), date(2026, 2, 3)]
+    of_older_case = replace(rules, limits_end_on_working_days=False)
+    assert complaint_answer_deadline(begun, of_older_case).date() == date(2026, 2, 18)
     own = replace(rules, limits={**rules.limits, "complaint_limit_working_days": Limit(5, SOURCE)})
     assert complaint_answer_deadline(begun, own) == datetime(2026, 1, 26, 10, tzinfo=UTC)
 

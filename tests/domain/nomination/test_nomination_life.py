@@ -133,6 +133,7 @@ def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above
     assert moved == {
         ("withdrawn", "propose", "unit_officer"),
         ("not_acclaimed", "annul_paper_vote", "standing_officer"),
+        ("not_acclaimed", "readmit", "process"),  # its bloc corrected the scores
         ("not_recommended", "annul_paper_vote", "standing_officer"),
         ("awarded", "cancel_award", "process"),
         ("awarded", "undo_decision", "process"),  # its paper entry was annulled

@@ -184,6 +184,7 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
         f"{UNIT}:sheet": step.sheets[0].sha256,
         f"{UNIT}:place": "1",
         f"{UNIT}:criterion:I.1": "58.5 → 59.0: Đã bổ sung minh chứng",
+        "above_check": f"Unit {UNIT}: 98.5 → 99.0 (I.1: Đã bổ sung minh chứng)",
     }
 
 

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, Turnout, Voter
 from suyton.domain.rules.terms import Unreturned, VoteBy
 from suyton.domain.sitting import items, vote_entitlement
+from suyton.domain.sitting.announcements import announce_sitting
 from suyton.domain.sitting.ballot import build_item_ballot
 from suyton.domain.sitting.requests import (
     CorrectPresence,
@@ -123,7 +123,7 @@ def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_c
 
 
 def notified(before: Sitting, request) -> list[tuple[str, str]]:
-    return [(one.code, one.account_id) for one in build_council_member_notices(before, apply_request(before, request))]
+    return [(one.code, one.account_id) for one in announce_sitting(before, apply_request(before, request))]
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():

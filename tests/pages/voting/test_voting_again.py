@@ -74,7 +74,7 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(cle
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu lại sau khiếu nại" in home
     page = await open_page(clerk, REPORTED)
-    assert f"Khối bỏ phiếu lại riêng về {back.title}" in page.text
+    assert f"khối bỏ phiếu lại riêng về {back.title}" in page.text
     answer = await send(clerk, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert recorded.last is not None

@@ -2,6 +2,8 @@
 
 from collections import defaultdict
 
+from suyton.domain.ballot.published import CAST_TAG
+from suyton.domain.calendar import to_local_date
 from suyton.domain.invariants import Invariant
 from tests.simulation.checks import Finding, Findings, compare
 from tests.simulation.view import View
@@ -34,6 +36,8 @@ class VoteChecks:
 
     def check_boxes(self, step: Step) -> Findings:
         for entry in self._view.entries:
+            if entry.tag in {"process:ballot:opened", CAST_TAG}:
+                yield from self._check_voters(entry)
             if entry.tag in {"process:ballot:closed", "process:ballot:counted"}:
                 box = self._world.records.get_ballot_view(entry.chain.partition(":")[2])
                 owner = self._view.states[box.ballot.owner]
@@ -41,6 +45,29 @@ class VoteChecks:
                     yield from self._check_count(box, owner)
                 elif step.move != "sitting.close_item":
                     yield from self._check_closing(box, owner, entry)
+
+    def _check_voters(self, entry) -> Findings:
+        """Check that a new roll has only today's members, and that a paper is not its unit's second."""
+        if not entry.chain.startswith("ballot:"):
+            return
+        ballot = self._world.records.get_ballot_view(entry.chain.partition(":")[2]).ballot
+        roll, day = [one.id for one in ballot.roll], to_local_date(entry.at)
+        if ballot.voter_role == "unit_officer":
+            units = self._world.records.get_unit_histories()
+            successors = {one: units.resolve_active_unit_id(one, day) for one in roll}
+            voter = entry.facts.get("voter")
+            former = [
+                one
+                for one in roll
+                if successors[one] != one and (not voter or (one == voter and successors[one] in roll))
+            ]
+        else:
+            is_first = "voter" not in entry.facts and self._view.states[ballot.owner].vote_by != "item_by_item"
+            former = [
+                one for one in roll if is_first and not self._view.actors[one].scopes(ballot.voter_role, entry.at)
+            ]
+        if former:
+            yield Finding(Invariant.ONE_VOICE, "a former member has a vote", f"{entry.chain} has {former}")
 
     def _list_standing(self, ballot, owner) -> set[str]:
         """List the candidates on the papers who were not taken off since."""
@@ -54,9 +81,13 @@ class VoteChecks:
         if entry.at >= ballot.closes_at or ballot.id in self._world.lost_keys or not self._list_standing(ballot, owner):
             return
         awaited = {one.id for one in ballot.roll} - set(self._papers[entry.chain])
+        units, day = self._world.records.get_unit_histories(), to_local_date(entry.at)
+        awaited -= {one for one in awaited if units.resolve_active_unit_id(one, day) not in {one, ""}}
         is_sitting = owner.chain.startswith("sitting:")
         if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):
             awaited |= {one.account_id for one in owner.absent} - {one.account_id for one in owner.opinions}
+        if is_sitting:
+            awaited = {one for one in awaited if self._view.actors[one].scopes(ballot.voter_role, entry.at)}
         if awaited:
             detail = f"{entry.chain} is open until {ballot.closes_at:%F %R}, and awaits {sorted(awaited)}"
             yield Finding(Invariant.ONE_VOICE, "a box closes before its deadline while a voter is awaited", detail)

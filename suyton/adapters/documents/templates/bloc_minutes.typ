@@ -15,6 +15,7 @@
 #blank-line("3. Thư ký")
 #told-or-blank("4. Tổ kiểm phiếu", team(facts.tellers))
 #para("5. Đơn vị thành viên: " + two-digits(facts.units.len()) + " đơn vị, gồm: " + facts.units.join("; ") + ".")
+#for note in facts.member_notes { para("- " + stopped(note)) }
 
 #section-title("II. KẾT QUẢ CHẤM ĐIỂM")
 #let placed = facts.scores.any(one => one.place != "")
@@ -37,6 +38,7 @@
 #for one in facts.scores {
   if one.reason != "" { para("- " + one.unit + ", lý do thay đổi điểm: " + stopped(one.reason)) }
 }
+#for note in facts.score_notes { para("- " + stopped(note)) }
 
 #section-title("III. KẾT QUẢ BỎ PHIẾU SUY TÔN")
 #para("Thời gian kiểm phiếu: " + facts.counted + ".")
@@ -55,11 +57,15 @@
     + ".",
 )
 #if facts.unreturned.len() > 0 { para("Đơn vị không bỏ phiếu: " + facts.unreturned.join("; ") + ".") }
-#for one in facts.withdrawn { para(one.name + " rút đề nghị khi khối đang bỏ phiếu, lúc " + one.at + ".") }
+#for one in facts.withdrawn {
+  let what = if one.is_displaced { " không còn dẫn đầu do sửa điểm" } else { " rút đề nghị" }
+  para(one.name + what + " khi khối đang bỏ phiếu, lúc " + one.at + ".")
+}
 #if vote.quorum_met or facts.lines.len() > 0 {
   count-table(facts.lines)
   count-notes(facts.lines)
 } else { para(unopened-words) }
+#for note in facts.tie_notes { para(stopped(note)) }
 
 #section-title("IV. KẾT LUẬN")
 #if facts.acclaimed.len() == 0 { para("Không có trường hợp nào được suy tôn.") } else {

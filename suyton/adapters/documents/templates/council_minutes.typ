@@ -21,6 +21,10 @@
     + there.members
     + ".",
 )
+#for (change, words) in (departed: "Thôi là thành viên", joined: "Thành viên mới") {
+  if change in facts.seat_changes { para(words + " kể từ khi triệu tập: " + facts.seat_changes.at(change) + ".") }
+}
+#if facts.leavers.len() > 0 { para("Thôi là thành viên khi đang bỏ phiếu: " + facts.leavers.join("; ") + ".") }
 #para("5. Thành viên có mặt: " + there.present + "/" + there.members + ", gồm: " + named(there.present_people))
 #para("6. Thành viên vắng mặt: " + named(there.absent_people))
 #if there.stand_ins.len() > 0 {

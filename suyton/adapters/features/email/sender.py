@@ -257,7 +257,10 @@ class SmtpMailer:
         yield say("mail.greeting", name=name)
         for topic, lines in lines_by_topic.items():
             if lines:
-                yield from ("", say(f"mail.{topic}"), *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]))
+                shown = lines[:MAX_ITEMS_PER_TOPIC]
+                if topic is EmailTopic.NEWS:  # the newest are kept, and told in the order in which they happened
+                    shown = shown[::-1]
+                yield from ("", say(f"mail.{topic}"), *(f"- {one}" for one in shown))
             if len(lines) > MAX_ITEMS_PER_TOPIC:
                 yield say("mail.more", count=len(lines) - MAX_ITEMS_PER_TOPIC)
         yield from ("", say("mail.open", address=f"{self._at}/tasks"))

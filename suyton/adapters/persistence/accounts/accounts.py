@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from sqlalchemy import ColumnElement, bindparam, or_, select
+from sqlalchemy import JSON, ColumnElement, bindparam, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.accounts.assignments import (
@@ -24,6 +24,7 @@ from suyton.adapters.persistence.audit.log import (
 from suyton.adapters.persistence.mapping import bundle_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import find_responsible_province, read_provinces
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
@@ -34,12 +35,13 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.audit import STAND_IN_ACCOUNT_FACT, Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
+from suyton.domain.sitting.procedure import STAND_IN_RECORDED
 from suyton.domain.units.organisation import (
     UNIT_LEVEL_ROLES,
     BlocYear,
@@ -131,6 +133,18 @@ class Accounts(Queries):
             stored = from_row(row, Council)
         return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
+    def get_council_for_sitting(self, council_id: str, at: datetime) -> Council:
+        """Return the council, in which nobody has a seat who was named as a stand-in under their present role."""
+        named = type_coerce(EntryRow.facts, JSON)[STAND_IN_ACCOUNT_FACT].as_string()
+        stand_ins = select(AppointmentRow.account_id).where(
+            AppointmentRow.role == Role.COUNCIL_MEMBER,
+            *_build_current_role_filter(at),
+            EntryRow.tag == STAND_IN_RECORDED,
+            EntryRow.at >= AppointmentRow.valid_from,
+            named == AppointmentRow.account_id,
+        )
+        return self.get_council(council_id, at).with_stand_ins(self._list_values(stand_ins))
+
     def _disambiguate_names(
         self, accounts: Sequence[Account], at: datetime, name_role: Callable[[str], str] | None = None
     ) -> dict[str, str]:
@@ -204,7 +218,7 @@ class Accounts(Queries):
                 return receipt
             if paper:
                 office = _find_standing_body_id(session, assignment)
-                signer = _load_signer_actor(session, assignment.signer_id)
+                signer = load_signer_actor(session, assignment.signer_id)
                 revoked = list_revoked_assignments(session, assignment.signer_id, assignment.province_id)
                 step = assigning.record_paper_assignment(assignment, paper, office, act, signer, revoked)
             else:
@@ -310,10 +324,14 @@ def derive_appointments(
     units = load_units()
     officer = (*appointments, *derive_merged_unit_roles(appointments, units))
     at_units = {one.scope_id for one in officer if one.role in UNIT_LEVEL_ROLES}
-    return (*officer, *derive_bloc_roles(officer, load_years_led(at_units)), *derive_child_unit_roles(officer, units))
+    return (
+        *officer,
+        *derive_bloc_roles(officer, load_years_led(at_units), units),
+        *derive_child_unit_roles(officer, units),
+    )
 
 
-def _load_signer_actor(session: Session, account_id: str) -> Actor:
+def load_signer_actor(session: Session, account_id: str) -> Actor:
     """Return a person with their appointments; an unknown id has none."""
     row = session.get(AccountRow, account_id)
     held = tuple(Appointment(*one) for one in session.scalars(_SELECT_APPOINTMENTS, {"account": account_id}))
@@ -322,7 +340,7 @@ def _load_signer_actor(session: Session, account_id: str) -> Actor:
 
 
 def _notify_of_paper_assignment(session: Session, step: Step[Assignment]) -> None:
-    for notice in build_assignment_notices(step, _load_signer_actor(session, step.state.signer_id).name):
+    for notice in build_assignment_notices(step, load_signer_actor(session, step.state.signer_id).name):
         insert_notice(session, notice)
 
 

@@ -75,9 +75,11 @@ def _select_caller(
             *_COLUMNS,
             *columns,
             exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
-            or_(exists().where(UnitEndingRow.successor_id == scope), exists().where(UnitRow.parent_id == scope)).label(
-                "acts_for_others"
-            ),
+            or_(
+                exists().where(UnitEndingRow.successor_id == scope),
+                exists().where(UnitRow.parent_id == scope),
+                exists().where(UnitEndingRow.unit_id.in_((BlocYearRow.leader_unit_id, BlocYearRow.deputy_unit_id))),
+            ).label("depends_on_units"),
         )
         .select_from(credential)
         .join(AccountRow, AccountRow.id == credential.account_id)
@@ -126,8 +128,8 @@ class Callers(Queries):
         (account,) = _extract_distinct_values(rows, Account)
         appointed = _extract_distinct_values(rows, Appointment)
         provinces = {one.id: one for one in _extract_distinct_values(rows, Province)}
-        if any(row.acts_for_others for row in rows):
-            # Other units were merged into theirs or are under it, perhaps indirectly, which takes more queries.
+        if any(row.depends_on_units for row in rows):
+            # Other units were merged into theirs or are under it, or a bloc's leader has ended. That takes more queries.
             with self._transactions.open_read_session() as session:
                 appointments = add_derived_appointments(session, appointed, lambda: provinces)
         else:

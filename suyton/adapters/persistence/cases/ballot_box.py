@@ -23,6 +23,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.cases.messages import IS_PENDING, list_awaited_receivers
 from suyton.adapters.persistence.mapping import build_turnout_from_row
+from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
 from suyton.adapters.persistence.queries.tasks import Tasks, serves_on_council
 from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ChainRow
@@ -44,6 +45,7 @@ from suyton.domain.ballot.ballot import (
     Turnout,
     Voter,
     get_voter_for_actor,
+    list_absorbed_voters,
     list_recused_nominations,
     validate_ballot_paper,
 )
@@ -167,6 +169,8 @@ class SqlBallotBox:
             ballot = box.ballot
             if (before := find_entry_by_key(session, box.head.chain, key)) is not None:
                 return build_repeated_cast_receipt(before, actor)
+            if _drop_absorbed_voters(session, ballot, at):
+                box = self._boxes.lock_box(session, ballot_id)  # its audit chain has grown
             voter = require_voter_for_actor(session, ballot, actor, at)
             check_box_accepts_papers(box, at)
             mark_as_voted(session, ballot_id, voter)
@@ -178,6 +182,16 @@ class SqlBallotBox:
             entry = build_cast_audit_entry(box, voter, actor, key, at, paper_hash=paper_hash)
             cast = append_entry_after_head(session, box.head, entry, build_voter_audit_filter_keys(box, voter))
             return build_ballot_receipt(cast)
+
+    def drop_absorbed_voters(self, at: datetime) -> None:
+        of_blocs = select(BallotRow.id).where(BallotRow.stage == BallotStage.OPEN, BallotRow.owner.startswith("round:"))
+        with self._transactions.open_read_session() as session:
+            ballot_ids = session.scalars(of_blocs).all() if read_merged_units(session) else ()
+        for ballot_id in ballot_ids:
+            with self._transactions.open_write_session() as session:
+                ballot = self._boxes.lock_box(session, ballot_id).ballot
+                if _drop_absorbed_voters(session, ballot, at):
+                    queue_turnout_update(session, ballot)
 
     def close(self, ballot_id: str, act_key: str, at: datetime) -> Turnout:
         with self._transactions.open_write_session() as session:
@@ -496,6 +510,24 @@ def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: 
     rows = session.connection().execute(_SELECT_ROLL_ROWS, {"ballot": ballot.id, "names": tuple(names)})
     roll = tuple(Voter(row.voter_id, row.name) for row in rows)
     return get_voter_for_actor(replace(ballot, roll=roll), actor, at)
+
+
+def _drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> bool:
+    """Take units off an open box's roll whose vote would be a second one since a merger; return whether there were any."""
+    if ballot.voter_role is not Role.UNIT_OFFICER or not (successors := read_merged_units(session)):
+        return False
+    row = _lock_ballot(session, ballot.id)
+    absorbed_ids = list_absorbed_voters({one.voter_id: one.has_voted for one in row.roll}, successors)
+    absorbed = [one for one in row.roll if one.voter_id in absorbed_ids]
+    if not absorbed or row.stage is not BallotStage.OPEN:
+        return False
+    for one in absorbed:
+        row.roll.remove(one)
+        drop_voter_task(session, ballot, Voter(one.voter_id, one.name))
+    key, facts = f"merged:{absorbed[0].voter_id}", {"left": ", ".join(one.name for one in absorbed)}
+    _append_ballot_entry(session, row, _build_ballot_entry(ballot.id, "roll_changed", key, at, (_OPEN, _OPEN), facts))
+    session.flush()
+    return True
 
 
 def check_box_accepts_papers(box: LockedBox, at: datetime) -> None:

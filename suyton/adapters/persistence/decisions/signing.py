@@ -9,6 +9,7 @@ from itertools import count
 from sqlalchemy import Update, delete, func, select, update
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.accounts.accounts import load_signer_actor
 from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
@@ -34,12 +35,12 @@ from suyton.adapters.persistence.tables.signing import (
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain import errors
-from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.audit import SIGNER_LEFT_FACT, Receipt, hash_user_input
 from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from suyton.domain.decision.decision import Decision, Recipient, format_decision_number
+from suyton.domain.decision.decision import Decision, Recipient, format_decision_number, has_signer_left
 from suyton.domain.decision.issue import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, hash_decision_content
@@ -73,6 +74,10 @@ def check_and_number_decision(
         if list_recipients_as_of(session, decision, decision.signed_at) != decision.recipients:
             raise errors.DocumentNotPrepared(title=decision.title)
     if decision.stage is DecisionStage.NUMBERED and decision.dated_on is not None:
+        if has_signer_left(load_signer_actor(session, decision.signer_id), decision, decision.dated_on):
+            step = Step(
+                decision, replace(step.entry, facts={**step.entry.facts, SIGNER_LEFT_FACT: decision.signer_name})
+            )
         return _assign_decision_number(session, step, decision.dated_on.year)
     return step
 

@@ -48,6 +48,7 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.consistency import decisions, nominations, records, remedies, votes
 from suyton.domain.consistency.decisions import DuplicateNumberFinder, LoggedAct
 from suyton.domain.consistency.nominations import SentNotice
+from suyton.domain.consistency.notices import Announced, verify_newest_notices
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import get_decision_date
@@ -56,12 +57,13 @@ from suyton.domain.invariants import VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_id
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.notices import Notice
 from suyton.domain.record.fact_acts import RecordedFact, Subject
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import sitting as sittings
-from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.procedure import OPENED, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 
@@ -188,6 +190,7 @@ def _find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[V
         yield from votes.verify_paper_counts_confirmed(one.chain, one.tally, one.paper_counts)
         awaited = bloc_round.list_open_tasks(one)
         yield from nominations.verify_stored_tasks(one.chain, awaited, tasks[one.chain])
+    yield from _find_false_notices(snapshot, rounds)
 
 
 def _find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
@@ -199,7 +202,17 @@ def _find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator
     ballots = [vote.ballot_id for one in found for vote in one.item_votes]
     voted = select(RollRow.ballot_id, RollRow.voter_id).where(RollRow.has_voted)
     voters = _group_by_key(session.execute(voted.where(RollRow.ballot_id.in_(ballots))))
+    openings = select(EntryRow.chain, EntryRow.at).where(
+        EntryRow.chain.in_([one.chain for one in found]), EntryRow.tag == OPENED
+    )
+    opened_at = dict(session.execute(openings.order_by(EntryRow.sequence)).all())
+    seats = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow)).where(
+        AppointmentRow.role == Role.COUNCIL_MEMBER
+    )
+    appointments = _group_by_key((id_, Appointment(*one)) for id_, one in session.execute(seats))
+    yield from _find_false_notices(snapshot, found)
     for one in found:
+        yield from votes.verify_voters_were_members(one, opened_at.get(one.chain), appointments)
         yield from votes.verify_votes_within_electorate(one.chain, one.tally, one.members)
         yield from votes.verify_paper_counts_confirmed(one.chain, one.tally, one.paper_counts)
         yield from votes.verify_no_double_votes(one, voters)
@@ -207,6 +220,17 @@ def _find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator
         yield from nominations.verify_stored_tasks(one.chain, awaited, tasks[one.chain])
         if snapshot.has_no_recent_acts(one.chain):
             yield from votes.verify_cancellation_notified(one, notices[one.chain], snapshot.now)
+
+
+def _find_false_notices(snapshot: Snapshot, cases: Iterable[Announced]) -> Iterator[Violation]:
+    idle = {one.chain: one for one in cases if not one.is_closed and snapshot.has_no_recent_acts(one.chain)}
+    for chain, sent in read_sent_notices(snapshot.session, idle).items():
+        yield from verify_newest_notices(idle[chain], sent, snapshot.now)
+
+
+def read_sent_notices(session: Session, chains: Collection[str]) -> Mapping[str, list[Notice]]:
+    rows = session.scalars(select(NoticeRow).where(NoticeRow.subject.in_(chains)).order_by(NoticeRow.id))
+    return _group_by_key((row.subject, from_row(row, Notice)) for row in rows)
 
 
 # --- decisions -----------------------------------------------------------------------------------
@@ -250,6 +274,7 @@ def _find_decision_violations(
     printed = select(DecisionPrintRow).where(DecisionPrintRow.decision_id.in_(ids))
     prints = {(row.decision_id, row.version): row.content for row in session.scalars(printed)}
     tasks = _read_tasks_by_chain(session, [one.chain for one in page.values()])
+    yield from _find_false_notices(snapshot, page.values())
     for one in page.values():
         yield from decisions.verify_tasks_exist_iff_open(one, tasks[one.chain])
         if is_change_obsolete(session, one):

@@ -23,17 +23,18 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.cases.excesses import forget_stored_excesses
-from suyton.adapters.persistence.cases.member_notices import build_council_member_notices
 from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.maintenance.consistency import (
     derive_expected_subject_names,
     find_cancelled_award_chains,
     read_recorded_honours,
+    read_sent_notices,
     read_wage_tables,
 )
 from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, fact_content_to_json
 from suyton.adapters.persistence.organisation.rulebooks import read_case_rulebook
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
+from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
@@ -44,6 +45,7 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.consistency import records
 from suyton.domain.consistency.decisions import list_number_repair_acts
+from suyton.domain.consistency.notices import list_corrections
 from suyton.domain.decision.issue import deduct_other_title_prizes, get_decision_date, with_calculated_prizes
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.errors import Unknown
@@ -56,6 +58,7 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import sitting
+from suyton.domain.sitting.announcements import announce_sitting
 from suyton.domain.task import Task
 from suyton.ports import CaseRepository, Notice
 
@@ -91,8 +94,8 @@ class DataRepairs(Queries):
                     update_decision_tasks(session, session.get_one(DecisionRow, id_).state, at)
                 case Invariant.NO_DEAD_END, _:
                     replace_tasks(session, violation.subject, _derive_tasks(session, subject_type, id_))
-                case Invariant.OUTCOME_ANNOUNCED, _:
-                    for notice in _rebuild_case_closing_notices(session, subject_type, id_):
+                case ((Invariant.OUTCOME_ANNOUNCED | Invariant.NOTICES_TRUE), _):
+                    for notice in _build_missing_notices(session, violation, at):
                         insert_notice(session, replace(notice, at=max(at, notice.at)))
 
     def accept_violation(self, violation: Violation, reason: str, at: datetime) -> None:
@@ -196,11 +199,16 @@ def _derive_tasks(session: Session, case_type: str, id_: str) -> tuple[Task, ...
     return nomination_tasks.list_open_tasks(session.get_one(NominationRow, id_).state)
 
 
-def _rebuild_case_closing_notices(session: Session, case_type: str, id_: str) -> Iterator[Notice]:
+def _build_missing_notices(session: Session, violation: Violation, at: datetime) -> Iterator[Notice]:
+    case_type, _, id_ = violation.subject.partition(":")
+    if violation.invariant is Invariant.NOTICES_TRUE:
+        sent = read_sent_notices(session, [violation.subject])[violation.subject]
+        yield from list_corrections(session.get_one(STATE_ROWS[case_type], id_).state, sent, at)
+        return
     if case_type == "sitting":
         cancelled = session.get_one(SittingRow, id_).state
         *_, last = read_chain_entries(session, cancelled.chain)
-        yield from build_council_member_notices(cancelled, Step(cancelled, last.entry))
+        yield from announce_sitting(cancelled, Step(cancelled, last.entry))
         return
     case = session.get_one(NominationRow, id_).state
     if case.is_closed and case.destroyed_at is None:

@@ -1,4 +1,4 @@
-"""Find cases whose year, movement, day of receipt, vote or scans let them escape the checks of an award."""
+"""Find cases whose nominee, year, movement, day of receipt, vote or scans let them escape the checks of an award."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
@@ -8,16 +8,19 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.organisation.queries import read_provinces
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.domain.audit import Entry
-from suyton.domain.consistency import nominations
+from suyton.domain.consistency import nominations, records
 from suyton.domain.invariants import Violation
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 
 
 def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:
@@ -26,6 +29,7 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
     entries = defaultdict(list)
     for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):
         entries[entry.chain].append(entry)
+    yield from _find_units_within_themselves(session, cases.values())
     launches = _read_movement_launches(session)
     for chain, case in cases.items():
         proposed_at = case.proposed_at or case.stage_since
@@ -40,6 +44,18 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
         yield from nominations.verify_council_voted_last(case, entries[chain])
     answers = _read_answers_sharing_scans(session, cases)
     yield from (one for one in nominations.verify_scans_have_one_meaning(answers) if one.subject in cases)
+
+
+def _find_units_within_themselves(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+    within = [
+        one for one in cases if one.subject_kind not in NON_UNIT_SUBJECT_KINDS and one.honoured_id != one.record_unit_id
+    ]
+    if not within:
+        return
+    units, provinces = read_unit_histories(session), read_provinces(session)
+    for case in within:
+        if case.record_unit_id in units.by_id and case.province_id in provinces:
+            yield from records.verify_collective_is_not_its_unit(case, units, provinces[case.province_id].name)
 
 
 def _read_answers_sharing_scans(session: Session, chains: Collection[str]) -> list[Entry]:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from datetime import datetime
 
-from sqlalchemy import delete, select, update
+from sqlalchemy import Select, delete, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import (
@@ -41,7 +41,8 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import check_expected_revision
-from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.round.members import describe_bloc_year
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs
 from suyton.domain.units import changes as unit_changes
@@ -213,6 +214,9 @@ class Units(Queries):
             session.add(row)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
+    def list_members_of_other_blocs(self, plan: BlocYear) -> tuple[str, ...]:
+        return self._list_values(_select_members_of_other_blocs(plan))
+
     def set_bloc_leaders(
         self,
         bloc_id: str,
@@ -258,11 +262,24 @@ def _build_leader_rotation_step(
         deputy_unit_id=deputy_unit_id,
         member_unit_ids=members or plan.member_unit_ids,
     )
-    others = select(BlocMemberRow.unit_id).where(BlocMemberRow.year == year, BlocMemberRow.bloc_id != bloc_id)
     begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
     stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
-    elsewhere = session.scalars(others).all() if members else ()
+    elsewhere = session.scalars(_select_members_of_other_blocs(plan)).all() if members else ()
     return blocs.set_bloc_leaders_and_members(requested, units, stage, role_scopes, act, elsewhere)
+
+
+def _select_members_of_other_blocs(plan: BlocYear) -> Select[str]:
+    return select(BlocMemberRow.unit_id).where(BlocMemberRow.year == plan.year, BlocMemberRow.bloc_id != plan.bloc_id)
+
+
+def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
+    """Copy a round's members and leaders to its bloc's year, from which rights and the next year are derived."""
+    plan, stage = describe_bloc_year(step.state), BlocYearStage.PLANNED.value
+    head = lock_audit_chain(session, blocs.format_bloc_chain_name(plan.bloc_id))
+    _store_bloc_year(session, plan)
+    entry = replace(step.entry, chain=head.chain, tag=blocs.ROTATED, stage_from=stage, stage_to=stage)
+    entry = replace(entry, key=f"{step.state.chain}:{step.state.revision}", facts=blocs.build_bloc_year_facts(plan))
+    append_audit_entry(session, head, entry, AuditFilterKeys(bloc_id=plan.bloc_id))
 
 
 def _store_bloc_year(session: Session, year: BlocYear) -> None:

@@ -5,15 +5,29 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, CompoundSelect, String, and_, case, cast, exists, func, or_, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    String,
+    and_,
+    case,
+    cast,
+    exists,
+    func,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import InstrumentedAttribute, aliased
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
-from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, BlocMemberRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, BlocMemberRow, UnitEndingRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
+from suyton.domain.calendar import to_local_date
 from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingAct
@@ -105,7 +119,7 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     """Match tasks or notices that name the actor, or name nobody and a role they hold.
 
     What would be refused is no task yet: opening a sitting before its day, and adopting scores while a unit still has
-    time to enter its own.
+    time to enter its own. A former member of a bloc or the council has no task there, and one of the council no notices.
     """
     held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
@@ -119,18 +133,30 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     if row is TaskRow and any(role in BLOC_ROLES for role, _ in held):
         own = aliased(TaskRow)
         is_scoring = exists().where(
-            own.subject == TaskRow.subject, own.act == RoundAct.SUBMIT_SELF_SCORE.value, own.until > at
+            own.subject == TaskRow.subject,
+            own.act == RoundAct.SUBMIT_SELF_SCORE.value,
+            own.until > at,
+            own.scope_id.not_in(_select_ended_units(at)),
         )
         is_due.append(or_(TaskRow.act != RoundAct.ADOPT_SCORES.value, ~is_scoring))
+    if row is TaskRow and any(role is Role.UNIT_OFFICER for role, _ in held):
+        is_due.append(or_(~TaskRow.subject.startswith("round:"), TaskRow.scope_id.not_in(_select_ended_units(at))))
+    named = row.account_id == actor.account_id
+    if not actor.scopes(Role.COUNCIL_MEMBER, at):
+        named &= row.role != Role.COUNCIL_MEMBER
     unnamed = (and_(row.account_id == "", role_filter, *is_due) for role_filter in role_filters)
     inherited = sorted(id_ for id_ in actor.scopes(Role.UNIT_OFFICER, at) if (Role.UNIT_OFFICER, id_) not in held)
     if not inherited:
-        return or_(row.account_id == actor.account_id, *unnamed)
+        return or_(named, *unnamed)
     of_children = and_(row.account_id == "", row.role == Role.UNIT_OFFICER, row.scope_id.in_(inherited))
     if row is TaskRow:
         own_unit_ids = sorted(scope for role, scope in held if role is Role.UNIT_OFFICER)
         of_children = and_(of_children, row.subject.not_in(_select_cases_of_own_rounds(own_unit_ids)))
-    return or_(row.account_id == actor.account_id, *unnamed, and_(of_children, ~row.subject.startswith("ballot:")))
+    return or_(named, *unnamed, and_(of_children, ~row.subject.startswith("ballot:")))
+
+
+def _select_ended_units(at: datetime) -> Select[str]:
+    return select(UnitEndingRow.unit_id).where(UnitEndingRow.ended_on <= to_local_date(at))
 
 
 def _select_cases_of_own_rounds(unit_ids: Collection[str]) -> CompoundSelect[str]:

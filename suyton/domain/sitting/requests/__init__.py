@@ -5,6 +5,7 @@ on the sitting; see the ballot.
 """
 
 from suyton.domain.sitting.requests.base import OnSitting as OnSitting
+from suyton.domain.sitting.requests.base import WithCurrentSeats as WithCurrentSeats
 from suyton.domain.sitting.requests.base import check_voting_open as check_voting_open
 from suyton.domain.sitting.requests.base import get_voting_seat as get_voting_seat
 from suyton.domain.sitting.requests.base import postpone_sitting as postpone_sitting

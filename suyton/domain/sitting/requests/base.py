@@ -1,15 +1,18 @@
 """The base class of the acts on a sitting, and the checks that they share."""
 
-from dataclasses import replace
+from dataclasses import field, replace
 from datetime import datetime
+from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.calendar import check_deadline_in_future
-from suyton.domain.procedure import Act, Change, Scopes
-from suyton.domain.request import Request
+from suyton.domain.procedure import Act, Change, Scopes, Step
+from suyton.domain.request import LookedUp, Request
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting.people import build_seat_change_facts
 from suyton.domain.sitting.procedure import PROCEDURE
 from suyton.domain.sitting.state import Sitting, build_role_scopes
-from suyton.domain.units.organisation import Seat
+from suyton.domain.units.organisation import Council, Seat
 
 
 class OnSitting(Request[Sitting]):
@@ -19,6 +22,21 @@ class OnSitting(Request[Sitting]):
 
     def get_role_scopes(self, case: Sitting) -> Scopes:
         return build_role_scopes(case)
+
+
+class WithCurrentSeats(OnSitting):
+    """Base class of the acts that apply to the council's members of today, not to those at the convening."""
+
+    council: Annotated[Council | None, LookedUp] = field(default=None, kw_only=True)
+    """None in older workflow histories."""
+
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        step = self.apply_to_current_seats(case.with_seats_of(self.council), act, rulebook)
+        facts = {**step.entry.facts, **build_seat_change_facts(case.seats, step.state.seats)}
+        return Step(step.state, replace(step.entry, facts=facts))
+
+    def apply_to_current_seats(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        return super().validate_and_apply(case, act, rulebook)
 
 
 def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act, reason: str = "") -> Change[Sitting]:

@@ -6,20 +6,21 @@ from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
+from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
 from suyton.domain.calendar import check_deadline_extension
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, HoldCause
 from suyton.domain.procedure import Act, Change, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import StandIns
+from suyton.domain.rules.terms import StandIns, Station
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
-from suyton.domain.sitting.requests.base import OnSitting, get_voting_seat, postpone_sitting
+from suyton.domain.sitting.requests.base import OnSitting, WithCurrentSeats, get_voting_seat, postpone_sitting
 from suyton.domain.sitting.state import Aside, DifferingOpinion, SetAside, Sitting, StandIn
 
 
-class RecordStandIn(OnSitting):
+class RecordStandIn(WithCurrentSeats):
     """The office records a member's stand-in, appointed in writing, replacing any earlier one."""
 
     member_id: str
@@ -52,8 +53,10 @@ class RecordStandIn(OnSitting):
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
         member = get_voting_seat(case, self.member_id, name=self.member_id)
         others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
-        taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
-        if self.account_id in taken:
+        # A stand-in gets a member's role, and so has had a seat since that appointment.
+        convened = {seat.account_id for seat in case.convened_seats or case.seats}
+        seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
+        if self.account_id in {*convened, self.member_id, *(one.account_id for one in others)}:
             raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
@@ -64,7 +67,9 @@ class RecordStandIn(OnSitting):
             "number": self.number,
             "dated_on": self.dated_on.isoformat(),
         }
-        return Change(replace(case, stand_ins=(*others, sent)), facts)
+        if case.body is Station.COUNCIL:  # a member may stand in at the standing committee, and stays a member
+            facts[STAND_IN_ACCOUNT_FACT] = self.account_id
+        return Change(replace(case, seats=seats, stand_ins=(*others, sent)), facts)
 
 
 class RecordDiffering(OnSitting):
@@ -146,7 +151,7 @@ class ExtendSitting(OnSitting):
         return Change(replace(case, closes_at=self.until), {"until": self.until.isoformat()})
 
 
-class Postpone(OnSitting):
+class Postpone(WithCurrentSeats):
     """The office moves the sitting to another time, with a reason."""
 
     meets_at: datetime

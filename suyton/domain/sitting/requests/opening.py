@@ -21,7 +21,7 @@ from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
-from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, postpone_sitting
+from suyton.domain.sitting.requests.base import OnSitting, WithCurrentSeats, check_voting_open, postpone_sitting
 from suyton.domain.sitting.sitting import compute_attendance_quorum
 from suyton.domain.sitting.state import Guest, Sitting, require_permission
 from suyton.domain.units.organisation import Seat
@@ -105,8 +105,8 @@ def compute_first_time_too_early_to_open(at: datetime) -> datetime:
     return datetime.combine(today + timedelta(days=1), time(), HANOI)
 
 
-class RecordPresence(OnSitting):
-    """The secretary records attendance. With a quorum the vote opens.
+class RecordPresence(WithCurrentSeats):
+    """The secretary records attendance. With a quorum of today's members the vote opens.
 
     Members present and stand-ins cast ballot papers, and absent members answer in writing, all
     until ``closes_at``. Without a quorum the sitting is postponed to ``postpone_to``, which is
@@ -148,7 +148,7 @@ class RecordPresence(OnSitting):
         if not has_sitting_day_come(case, at):
             raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
 
-    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+    def apply_to_current_seats(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         permission = self.require_permission(case, act.at)
         present = tuple(dict.fromkeys(self.present))  # a name given twice is one member
         after = sitting_people.record_attendance(case, present)

@@ -20,10 +20,10 @@ from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import paper_vote, vote_entitlement
 from suyton.domain.sitting.ballot import build_council_ballot_rule, list_opinion_items_and_rules
 from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.requests.base import OnSitting, check_voting_open, get_voting_seat
+from suyton.domain.sitting.requests.base import OnSitting, WithCurrentSeats, check_voting_open, get_voting_seat
 from suyton.domain.sitting.sitting import require_chair_seat
 from suyton.domain.sitting.state import ItemVote, Opinion, Sitting, TieBreak
-from suyton.domain.units.organisation import Seat
+from suyton.domain.units.organisation import Council, Seat
 
 
 class OpenItem(OnSitting):
@@ -201,24 +201,28 @@ class BreakTie(OnSitting):
     reason: Reason
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """Nominations that take no place, besides those that the sitting knows as withdrawn."""
+    council: Annotated[Council | None, LookedUp] = None
+    """Says who chairs today. The sitting keeps the seats of those who voted."""
     endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
     example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
     refusals = [errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue, errors.NotInTheChair]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = require_chair_seat(case, act.actor)
+        seat = require_chair_seat(case.with_seats_of(self.council), act.actor)
         rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
         tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, (*case.withdrawn_ids, *self.gone))
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
         after = replace(case, tally=tally, tie_break=broken)
-        return Change(after, {"post": seat.post, **tally.facts()})
+        return Change(
+            after, {"post": seat.post, **ties.build_choice_facts(tally, self.nomination_ids), **tally.facts()}
+        )
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         paper_count.check_no_count_pending(case.paper_counts)
 
 
-class HoldSecondBallot(OnSitting):
+class HoldSecondBallot(WithCurrentSeats):
     """The chair opens a second ballot on the tied nominations, if the rule pack allows one.
 
     Those present vote again. Absent members are asked in writing again, because their opinions on
@@ -260,7 +264,7 @@ class HoldSecondBallot(OnSitting):
 # --- a vote that was held on paper ----------------------------------------------------------------
 
 
-class EnterPaperCount(OnSitting):
+class EnterPaperCount(WithCurrentSeats):
     """The office enters, from its minutes, the count of a vote that the council held on paper.
 
     It stands for the ballot that is due: on the agenda, or a second one. It counts once another account has confirmed

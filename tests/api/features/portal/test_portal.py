@@ -130,7 +130,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
         assert "Báo cáo thành tích" in refused["H03-2"]
         assert "chương trình" in refused["H03-3"]
-        assert "không nhận đề nghị Bằng khen" in refused["H03-4"]
+        assert "chưa thuộc khối thi đua nào" in refused["H03-4"]
         standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
         assert standing == ["4", "3", "3", "3", "1", "1"]
         waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}

@@ -1,0 +1,91 @@
+"""Adds today's members to the acts of a round or sitting, so that no vote opens with those of its beginning."""
+
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from functools import partial
+from typing import Any
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain import errors
+from suyton.domain.calendar import to_local_date
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.request import Request
+from suyton.domain.round import members
+from suyton.domain.round import requests as of_round
+from suyton.domain.round.ballot import is_result_contested, list_passed_over
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.people import check_still_members
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.blocs import check_bloc_year
+
+ACTS_THAT_READ_MEMBERS = (
+    *(
+        of_round.ChangeMembers,
+        of_round.Adoption,
+        of_round.OpenBallot,
+        of_round.HoldSecondBallot,
+        of_round.EnterPaperCount,
+    ),
+    *(of_sitting.WithCurrentSeats, of_sitting.BreakTie, of_sitting.RecordOpinion, of_sitting.CorrectPresence),
+)
+
+
+@dataclass
+class CurrentMembers:
+    database: Database
+    now: datetime
+
+    def add_to_round_act(self, round_: BlocRound, request: Request[Any]) -> Request[Any]:
+        match request:
+            case of_round.ChangeMembers():
+                return self._check_and_name_members(round_, request)
+            case of_round.EnterPaperCount():
+                return replace(request, endings=self._map_endings(round_, min(request.held_at, self.now)))
+            case of_round.Adoption() if round_.stage is not RoundStage.SCORING:
+                cases = self._list_nominations(round_)
+                return replace(request, is_contested=is_result_contested(cases), passed_over=list_passed_over(cases))
+            case of_round.Adoption() | of_round.OpenBallot() | of_round.HoldSecondBallot():
+                return replace(request, endings=self._map_endings(round_, self.now))
+        return request
+
+    def add_to_sitting_act(self, sitting: Sitting, request: Request[Any]) -> Request[Any]:
+        get_council = partial(self.database.accounts.get_council_for_sitting, sitting.council_id)
+        match request:
+            case of_sitting.EnterPaperCount():
+                # The vote may be older than the accounts of those who cast it.
+                then = get_council(min(max(request.held_at, sitting.stage_since), self.now))
+                has_all = {*request.present} <= {seat.account_id for seat in then.seats}
+                return replace(request, council=then if has_all else get_council(self.now))
+            case of_sitting.WithCurrentSeats() | of_sitting.BreakTie():
+                return replace(request, council=get_council(self.now))
+            case of_sitting.RecordOpinion():
+                request.require_permission(sitting, self.now)  # before revealing anything
+                check_still_members(sitting, get_council(self.now), [request.member_id])
+            case of_sitting.CorrectPresence():
+                request.require_permission(sitting, self.now)
+                check_still_members(sitting, get_council(self.now), {*request.present} - {*sitting.present})
+        return request
+
+    def _map_endings(self, round_: BlocRound, at: datetime) -> dict[str, date]:
+        unit_ids = (line.unit_id for line in round_.scores)
+        return self.database.records.get_unit_histories().map_endings(unit_ids, to_local_date(at))
+
+    def _list_nominations(self, round_: BlocRound) -> tuple[Nomination, ...]:
+        return self.database.cases.nominations_of_round(round_.id)
+
+    def _check_and_name_members(self, round_: BlocRound, request: of_round.ChangeMembers) -> of_round.ChangeMembers:
+        request.require_permission(round_, self.now)  # before revealing anything
+        plan, today, records = request.to_bloc_year(round_), to_local_date(self.now), self.database.records
+        units = records.get_unit_histories()
+        joining = [one for one in plan.member_unit_ids if not round_.find_line(one)]
+        for unit_id in joining:
+            if records.get_province_of_unit(unit_id).standing_body_id != round_.standing_body_id:
+                raise errors.Unknown(noun="unit", id=unit_id)
+            units.check_active(unit_id, today)
+        check_bloc_year(
+            plan, units, request.to_act("", self.now), self.database.units.list_members_of_other_blocs(plan)
+        )
+        members.check_no_nomination_stranded(round_, plan, self._list_nominations(round_))
+        return replace(request, unit_names={one: units.get_history(one).name_on(today) for one in joining})

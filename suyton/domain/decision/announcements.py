@@ -1,0 +1,23 @@
+"""The notices that follow from a change of a decision, whichever act made it."""
+
+from collections.abc import Iterator
+
+from suyton.domain.authority import Role
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.notices import Addressee, Notice, announce
+from suyton.domain.procedure import Step
+
+
+def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
+    """Tell a signer or the clerk that a decision which they were asked to sign or issue no longer awaits them."""
+    after, entry, facts = step.state, step.entry, {"title": step.state.title}
+    is_over = after.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED} and not after.is_taken_back
+    is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
+    if before.stage is DecisionStage.IN_SIGNING and (
+        is_reassigned or (is_over and before.signer_id != entry.account_id)
+    ):
+        signer = Addressee(before.signer_role, before.province_id, before.signer_id)
+        yield from announce("no_longer_to_sign", [signer], step, facts)
+    if before.stage is DecisionStage.SIGNED and is_over:
+        yield from announce("no_longer_to_issue", [Addressee(Role.RECORDS_CLERK, after.province_id)], step, facts)

@@ -1,0 +1,59 @@
+"""What went before a draft, outside its nominations' own states: earlier signers, the votes, and the nominee's end."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date
+
+from suyton.domain.audit import CORRECTED_SCORES_FACT, Entry
+from suyton.domain.ballot.ballot import Voter
+from suyton.domain.decision.briefing import LEFT_DRAFT_TAGS, UnusualFact, UnusualKind
+from suyton.domain.decision.procedure import RECIPIENT_STRUCK, SENT_BACK
+from suyton.domain.names import may_be_same_name, strip_namesake_suffix
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.procedure import SCORES_CORRECTED, TIE_BROKEN
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.sitting.procedure import TIE_BROKEN as COUNCIL_TIE_BROKEN
+from suyton.domain.sitting.state import Opinion, Sitting
+from suyton.domain.units.organisation import UnitHistories
+
+_SIGNER_KINDS = {RECIPIENT_STRUCK: UnusualKind.STRUCK_BEFORE, SENT_BACK: UnusualKind.SENT_BACK_BEFORE}
+PRECEDENT_TAGS = frozenset({*_SIGNER_KINDS, SCORES_CORRECTED, TIE_BROKEN, COUNCIL_TIE_BROKEN})
+"""The entries that are read from the chains of `list_source_chains`."""
+
+
+def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
+    """List the chains of the case's round, its sitting, and the drafts that it has left."""
+    drafts = (one.facts.get("source", "") for one in entries if one.tag in LEFT_DRAFT_TAGS)
+    chains = (case.round_id and f"round:{case.round_id}", case.sitting_id and f"sitting:{case.sitting_id}", *drafts)
+    return [*filter(None, dict.fromkeys(chains))]
+
+
+def list_earlier_acts(
+    case: Nomination, own: Sequence[Entry], sources: Mapping[str, Sequence[Entry]]
+) -> Iterator[UnusualFact]:
+    """Yield what earlier signers said of the case, the corrections of its bloc's scores, and a casting vote for it."""
+    reasons = {(one.facts.get("source"), one.reason) for one in own if one.tag in LEFT_DRAFT_TAGS}
+    for entry in (one for chain in list_source_chains(case, own) for one in sources.get(chain, ())):
+        if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in reasons:
+            yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
+        elif entry.tag == SCORES_CORRECTED and not case.subject_id:
+            yield UnusualFact(UnusualKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
+        elif case.name_on_paper in entry.facts.get("chosen", "").split("; "):
+            yield UnusualFact(UnusualKind.CASTING_VOTE, entry.account_name, entry.reason)
+
+
+def list_nominee_facts(
+    case: Nomination, signer_name: str, sitting: Sitting | None, units: UnitHistories, today: date
+) -> Iterator[UnusualFact]:
+    """Yield that a nominated unit has ended, or that a person has the name of the signer or of one who voted."""
+    if ended_on := units.map_endings([case.honoured_id], today).get(case.honoured_id):
+        yield UnusualFact(UnusualKind.NOMINEE_ENDED, f"{ended_on:%d/%m/%Y}")
+    if _has_name(case, signer_name):
+        yield UnusualFact(UnusualKind.NAMED_LIKE_SIGNER)
+    voters: Sequence[Voter | Opinion] = (*sitting.roll, *sitting.first_opinions, *sitting.opinions) if sitting else ()
+    if any(_has_name(case, one.name) for one in voters):
+        yield UnusualFact(UnusualKind.NAMED_LIKE_VOTER)
+
+
+def _has_name(case: Nomination, name: str) -> bool:
+    is_person = case.subject_kind is SubjectKind.INDIVIDUAL
+    return is_person and may_be_same_name(strip_namesake_suffix(case.subject_name), strip_namesake_suffix(name))

@@ -1,0 +1,46 @@
+"""The notices that follow from a change of a round, whichever act made it."""
+
+from collections.abc import Iterable, Iterator
+
+from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
+from suyton.domain.authority import Role
+from suyton.domain.notices import Addressee, Notice, announce, name_vote_outcome
+from suyton.domain.procedure import Step
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
+
+
+def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    after, entry = step.state, step.entry
+    units = [Addressee(Role.UNIT_OFFICER, line.unit_id) for line in after.voters]
+    office = Addressee(Role.STANDING_OFFICER, after.standing_body_id)
+
+    def tell(code: str, addressees: Iterable[Addressee], **more: str) -> Iterator[Notice]:
+        return announce(code, addressees, step, describe_round(after) | more)
+
+    if before.stage is after.stage is RoundStage.SCORING and before.scores_due_at != after.scores_due_at:
+        yield from tell("scoring_moved", units)
+    if before.stage is after.stage is RoundStage.BALLOTING and before.ballot_closes_at != after.ballot_closes_at:
+        yield from tell("ballot_moved", units)
+    if before.stage is RoundStage.BALLOTING and after.stage is not before.stage and entry.role == Role.PROCESS:
+        is_emptied = after.tally is not None and not after.tally.lines and not entry.reason
+        code = "ballot_emptied" if is_emptied else name_vote_outcome(entry)
+        yield from tell(code, [*units, office] if entry.reason else units)
+    if entry.tag == MEMBERS_CHANGED:
+        former = (
+            Addressee(Role.UNIT_OFFICER, one.unit_id) for one in before.voters if not after.find_line(one.unit_id)
+        )
+        leader, deputy = (after.line(one).unit_name for one in (after.leader_unit_id, after.deputy_unit_id))
+        yield from tell("members_changed", units, leader=leader, deputy=deputy, count=str(len(after.scores)))
+        yield from tell("member_removed", former)
+    if UNRANKED_FACT in entry.facts:
+        unranked = (line for line in after.voters if line.final_score is None and line.latest is not None)
+        yield from tell("score_left_out", (Addressee(Role.UNIT_OFFICER, line.unit_id) for line in unranked))
+    if changes := entry.facts.get(CORRECTED_SCORES_FACT):
+        yield from tell("scores_corrected", units, changes=changes)
+        yield from tell("scores_corrected", [office], changes=changes, variant="office")
+
+
+def describe_round(round_: BlocRound) -> dict[str, str]:
+    until = round_.ballot_closes_at or round_.scores_due_at
+    return {"title": f"{round_.bloc_name}, {round_.year}", "until": until.isoformat()}

@@ -1,0 +1,49 @@
+"""Changes of a round's members and leaders."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from suyton.domain import errors
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Change, drop_empty_values
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
+from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.units.organisation import BlocYear
+
+
+def change_members(round_: BlocRound, plan: BlocYear, new_names: Mapping[str, str]) -> Change[BlocRound]:
+    """Give the round these members and leaders. A unit that leaves loses its scores, and checks no other unit."""
+    kept = [line for line in round_.scores if line.unit_id in plan.member_unit_ids]
+    departed = [line for line in round_.scores if line not in kept]
+    joined = [ScoreLine(one, new_names.get(one, one)) for one in plan.member_unit_ids if not round_.find_line(one)]
+    if (joined or departed) and round_.stage not in STAGES_BEFORE_ADOPTION:
+        raise errors.MembersSettled()
+    lines = (line if line.checker in plan.member_unit_ids else replace(line, checker="") for line in kept)
+    after = replace(
+        round_, scores=(*lines, *joined), leader_unit_id=plan.leader_unit_id, deputy_unit_id=plan.deputy_unit_id
+    )
+    if after == round_:
+        raise errors.MembersUnchanged()
+    facts = {
+        "joined": "; ".join(line.unit_name for line in joined),
+        "departed": "; ".join(line.unit_name for line in departed),
+    }
+    if plan.leader_unit_id != round_.leader_unit_id:
+        facts["new_leader"] = after.line(plan.leader_unit_id).unit_name
+    if plan.deputy_unit_id != round_.deputy_unit_id:
+        facts["new_deputy"] = after.line(plan.deputy_unit_id).unit_name
+    return Change(after, drop_empty_values(facts))
+
+
+def describe_bloc_year(round_: BlocRound) -> BlocYear:
+    unit_ids = tuple(line.unit_id for line in round_.scores)
+    return BlocYear(round_.bloc_id, round_.year, round_.leader_unit_id, round_.deputy_unit_id, unit_ids)
+
+
+def check_no_nomination_stranded(round_: BlocRound, plan: BlocYear, nominations: Iterable[Nomination]) -> None:
+    """Raise MemberHasNominations if a unit would leave an open nomination behind."""
+    proposing = {one.unit_id for one in nominations if not one.is_closed}
+    for line in round_.scores:
+        if line.unit_id in proposing and line.unit_id not in plan.member_unit_ids:
+            raise errors.MemberHasNominations(unit=line.unit_name)

@@ -1,0 +1,65 @@
+"""The notices that follow from a change of a sitting, whichever act made it."""
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime
+
+from suyton.domain.authority import Role
+from suyton.domain.notices import Addressee, Notice, announce, name_vote_outcome
+from suyton.domain.procedure import Step
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.organisation import Council
+
+
+def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
+    after, entry = step.state, step.entry
+    offices = (
+        Addressee(Role.COUNCIL_SECRETARY, after.council_id),
+        Addressee(Role.STANDING_OFFICER, after.standing_body_id),
+    )
+
+    def tell(code: str, account_ids: Iterable[str], *others: Addressee) -> Iterator[Notice]:
+        members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, one) for one in account_ids)
+        return announce(code, (*members, *others), step, describe_sitting(after))
+
+    stood_in, stands_in = ({one.account_id for one in state.stand_ins} for state in (before, after))
+    yield from tell("stand_in_released", sorted(stood_in - {*after.invitee_ids}))
+    if before.stage is after.stage is SittingStage.CONVENED and before.meets_at == after.meets_at:
+        yield from tell(
+            "sitting_convened", sorted((stands_in - stood_in) | ({*after.invitee_ids} - {*before.invitee_ids}))
+        )
+    if after.stage is SittingStage.CANCELLED and "taken_back" not in entry.facts:  # an undo has a notice of its own
+        yield from tell("sitting_cancelled", after.invitee_ids)
+    elif before.stage is after.stage is SittingStage.VOTING:
+        yield from tell("ballot_moved", after.invitee_ids if before.closes_at != after.closes_at else ())
+        yield from tell("opinion_entered", _list_paper_opinions_only_in(after, before))
+        removed = _list_paper_opinions_only_in(before, after)
+        yield from tell("opinion_removed", (one for one in removed if one != entry.account_id))
+    elif before.stage is SittingStage.VOTING and entry.role == Role.PROCESS:
+        yield from tell(name_vote_outcome(entry), after.invitee_ids, *offices)
+    elif before.stage is SittingStage.CONVENED and after.stage is SittingStage.CONCLUDED:
+        yield from tell("sitting_emptied", after.invitee_ids)
+    elif before.stage is SittingStage.TIED and after.stage is SittingStage.CONCLUDED:
+        yield from tell("vote_counted", after.invitee_ids, *offices)
+
+
+def describe_sitting(sitting: Sitting) -> dict[str, str]:
+    meets_at, until = sitting.meets_at.isoformat(), (sitting.closes_at or sitting.meets_at).isoformat()
+    return {"council": sitting.council_name, "title": sitting.council_name, "meets_at": meets_at, "until": until}
+
+
+def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:
+    """Find the members who have an opinion from paper in one state and not in the other."""
+    known = {(one.account_id, one.paper) for one in other.opinions}
+    entered = ((one.account_id, one.paper) for one in sitting.opinions if one.paper is not None)
+    return list(dict.fromkeys(one[0] for one in entered if one not in known))
+
+
+def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iterator[Notice]:
+    """Invite those who have joined the council since a coming sitting was convened or last moved."""
+    is_coming = sitting.stage is SittingStage.CONVENED and sitting.meets_at > at
+    for account_id in {*sitting.with_seats_of(council).invitee_ids} - {*sitting.invitee_ids} if is_coming else ():
+        key, role = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}", Role.COUNCIL_MEMBER
+        yield Notice(
+            key, role, council.id, sitting.chain, "sitting_convened", at, account_id, describe_sitting(sitting)
+        )

@@ -1,0 +1,215 @@
+"""A bloc decides with today's members and true scores."""
+
+import pytest
+
+from api.services.background.tasks import MemberWatch
+from tests.api.callers import FLAG, MERIT, format_days_ahead
+from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, UNIT
+from tests.api.rounds.bloc import LEADERS, list_notice_codes
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+from tests.provinces.province import get_id
+
+pytestmark = pytest.mark.slow
+SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
+WHY = {"reason": "Gõ nhầm điểm"}
+
+
+async def test_a_dissolved_leader_has_no_task_or_vote_and_the_standing_body_names_another(bloc, own_province):
+    case = await bloc.propose(UNIT, MERIT)
+    await bloc.end_unit(LEADER)
+    dissolved = await own_province.sign_in(LEADER)
+    assert await dissolved.read_list("/tasks") == []
+    await bloc.do("scoring-extension", {"until": format_days_ahead(2)} | WHY, status=403)
+    assert (await bloc.do("scoring-extension", {"until": format_days_ahead(2)} | WHY, by=DEPUTY))["stage"] == "scoring"
+
+    await bloc.do("members", {"leader_unit_id": DEPUTY, "deputy_unit_id": UNIT, "reason": "Giải thể"}, by=STANDING_BODY)
+    await bloc.score({DEPUTY: 90, UNIT: 89})
+    finals = [{"unit_id": DEPUTY, "score": 90}, {"unit_id": UNIT, "score": 89}]
+    await bloc.do("adoption", {"finals": finals}, by=DEPUTY)
+    await bloc.open_ballot(by=UNIT)
+    assert (await bloc.cast(LEADER, 403)).json()["code"] == "not_on_roll"
+    assert (await bloc.vote_yes([DEPUTY, UNIT]))["tally"]["electorate"] == 2
+    assert (await own_province.wait_until_past(case, "in_ballot"))["stage"] == "acclaimed"
+
+    minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
+    assert "không còn hoạt động" in minutes
+    assert "lý do: Giải thể" in minutes
+
+
+async def test_a_unit_founded_after_the_launch_joins_until_the_scores_are_adopted(bloc, own_province):
+    new = await bloc.office.open_case("/units", {"name": "Sở Mới", "decision_number": "1/QĐ"})
+    joined = LEADERS | {"member_unit_ids": [*BLOC_UNITS, new], "reason": "Mới thành lập"}
+    await bloc.do("members", joined, status=403)
+    await bloc.do("members", joined, by=STANDING_BODY)
+    assert [one["unit_name"] for one in (await bloc.read())["scores"]][-1] == "Sở Mới"
+    assert (await list_notice_codes(await own_province.sign_in(UNIT), bloc.path))[0] == "members_changed"
+
+    await bloc.propose(UNIT, MERIT)
+    without = joined | {"member_unit_ids": [LEADER, DEPUTY, new]}
+    assert (await bloc.do("members", without, by=STANDING_BODY, status=409))["code"] == "member_has_nominations"
+    await bloc.do("members", joined | {"member_unit_ids": BLOC_UNITS}, by=STANDING_BODY)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    assert (await bloc.do("members", joined, by=STANDING_BODY, status=409))["code"] == "members_settled"
+
+
+async def test_a_successor_does_not_also_cast_the_vote_of_a_unit_merged_while_the_ballot_is_open(bloc, own_province):
+    await bloc.propose(DEPUTY, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    await bloc.end_unit(UNIT, successor_id=DEPUTY)
+    await bloc.cast(DEPUTY)
+    assert (await bloc.cast(DEPUTY, 409)).json()["code"] == "already_voted"
+    assert (await bloc.cast(UNIT, 403)).json()["code"] == "not_on_roll"
+    assert [one for one in await (await own_province.sign_in(DEPUTY)).read_list("/tasks") if one["act"] == "cast"] == []
+    assert (await bloc.vote_yes([LEADER]))["tally"]["cast"] == 2
+    assert "Sở Tư pháp không còn hoạt động" in " ".join(
+        (await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split()
+    )
+
+
+async def test_a_ballot_is_counted_once_the_last_awaited_unit_has_succeeded_one_that_voted(bloc, own_province):
+    await bloc.propose(DEPUTY, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    for login in (LEADER, UNIT):
+        await bloc.cast(login)
+    await bloc.end_unit(UNIT, successor_id=DEPUTY)
+    assert (await bloc.cast(DEPUTY, 409)).json()["code"] == "already_voted"
+    await MemberWatch(own_province.database).run_once()
+    assert (await own_province.wait_until_past(bloc.path, "balloting"))["tally"]["cast"] == 2
+
+
+async def test_after_an_upheld_complaint_the_flag_follows_the_corrected_scores(bloc, own_province):
+    false_leader, true_leader = await bloc.propose(LEADER, FLAG), await bloc.propose(UNIT, FLAG)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.do("report", {})
+    assert (await bloc.adopt({UNIT: 98}, status=409, **WHY))["code"] == "scores_settled"
+
+    await (await own_province.sign_in(UNIT)).do(f"{true_leader}/complaint", WHY)
+    await own_province.act(f"{true_leader}/complaint/answer", WHY | {"upheld": True})
+    await bloc.adopt({UNIT: 98}, **WHY)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.do("report", {})
+
+    async def is_ruled_out(case):
+        await own_province.wait_until_past(case, "in_ballot", "acclaimed")
+        return (await bloc.office.read(f"{case}/eligibility"))["answer"] == "not_eligible"
+
+    assert (await is_ruled_out(true_leader), await is_ruled_out(false_leader)) == (False, True)
+    assert "scores_corrected" in await list_notice_codes(bloc.office, bloc.path)
+
+
+async def test_scores_corrected_during_the_ballot_give_the_new_leader_a_fresh_one(bloc, own_province):
+    displaced = await bloc.propose(LEADER, FLAG)
+    passed_over = await bloc.propose(UNIT, FLAG)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    assert (await own_province.wait_until_past(passed_over, "in_bloc"))["outcome"] == "not_top_scorer"
+
+    assert (await bloc.adopt({UNIT: 98}, status=422))["code"] == "reason_missing"
+    await bloc.adopt({UNIT: 98}, **WHY)
+    assert (await own_province.wait_until_past(passed_over, "not_acclaimed"))["stage"] == "awaiting_fresh_ballot"
+    assert (await own_province.wait_until_past(displaced, "in_ballot"))["outcome"] == "not_top_scorer"
+    await own_province.wait_until_past(bloc.path, "balloting")
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    assert (await own_province.wait_until_past(passed_over, "in_ballot"))["stage"] == "acclaimed"
+    assert (await bloc.read())["tally"]["cast"] == 3
+    (correction,) = await bloc.list_exceptions("corrected")
+    assert correction["corrected_scores"].endswith("89 → 98")
+
+
+async def test_a_score_raised_above_its_cross_check_needs_a_reason_on_the_page_and_is_an_exception(bloc, own_province):
+    await bloc.score(SCORES)
+    await bloc.do("cross-checks", {"unit_id": LEADER, "by_unit_id": UNIT, "score": 90} | WHY, by=UNIT)
+    await bloc.score({LEADER: 97})
+    form = (await open_as(own_province.client, LEADER, f"{bloc.path}/scores")).form("adopt_scores")
+    assert (await own_province.client.post(form.action, data=form.untouched)).status_code == 422
+
+    await bloc.adopt(SCORES | {LEADER: 97})
+    (listed,) = await bloc.list_exceptions("discretion")
+    assert listed["above_check"].endswith("90 → 97")
+
+
+async def test_the_pages_correct_one_score_and_change_the_deputy(bloc, own_province):
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    browser = own_province.client
+    assert f"{bloc.path}/scores?correct=1#decide" in (await open_as(browser, LEADER, bloc.path)).links
+    form = (await open_page(browser, f"{bloc.path}/scores?correct=1")).form("adopt_scores")
+    typed = {f"pick:{UNIT}:": "other", f"points:{UNIT}:": "98"} | WHY
+    assert (await browser.post(form.action, data=form.untouched | typed)).status_code == 303
+    form = (await open_as(browser, STANDING_BODY, bloc.path)).form("change_members")
+    assert (await browser.post(form.action, data=form.untouched | {"deputy_unit_id": UNIT} | WHY)).status_code == 303
+
+    found = await bloc.read()
+    assert {one["unit_id"]: int(one["final_score"]) for one in found["scores"]} == SCORES | {UNIT: 98}
+    assert found["deputy_unit_id"] == UNIT
+
+
+async def test_a_tie_that_the_scores_cannot_settle_is_explained_before_and_after_the_vote(bloc, own_province):
+    level = SCORES | {UNIT: 95}
+    for unit_id in (LEADER, UNIT):
+        await bloc.propose(unit_id, FLAG)
+    await bloc.score(level)
+    await bloc.adopt(level)
+    assert (
+        "bằng điểm nhau. Nếu số phiếu cũng bằng nhau" in (await open_as(own_province.client, LEADER, bloc.path)).words
+    )
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    assert "cũng bằng điểm nhau nên không" in (await open_page(own_province.client, f"{bloc.path}/ballots")).words
+    assert (await bloc.adopt({UNIT: 96}, **WHY))["stage"] == "tied", "no result stands while the tie is open"
+
+
+async def test_each_change_of_the_closing_time_reaches_the_voters_even_if_the_time_recurs(bloc, own_province):
+    await bloc.propose(UNIT, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    extension = {"until": format_days_ahead(5)} | WHY
+    await bloc.do("ballot-extension", extension)
+    await bloc.do("taking-back", {})
+    await bloc.do("ballot-extension", extension)
+    codes = await list_notice_codes(await own_province.sign_in(UNIT), bloc.path)
+    assert (codes[0], codes.count("ballot_moved")) == ("ballot_moved", 3)
+
+
+@pytest.mark.parametrize("name", ["Tập thể Sở Tư pháp", "tap the CB, CCVC so tu phap tinh Bac Kan (tap the)"])
+async def test_a_unit_under_another_wording_is_the_unit_itself_and_goes_to_its_bloc(bloc, own_province, name):
+    case = await own_province.propose(UNIT, award_id=MERIT, kind="merit", subject_kind="collective", subject_name=name)
+    found = await bloc.office.read(case)
+    assert (found["subject_id"], found["round_id"], found["stage"]) == ("", get_id(bloc.path), "in_bloc")
+
+
+async def test_a_parent_cannot_nominate_the_unit_under_it_as_a_collective_of_its_own(own_province):
+    await own_province.office.do(f"/units/{UNIT}/parent", {"parent_id": "so-y-te"})
+    nominee = {"subject_kind": "collective", "subject_name": "Tập thể Sở Tư pháp"}
+    answer = await own_province.send_proposal("so-y-te", award_id=MERIT, kind="merit", **nominee)
+    assert answer.json()["code"] == "home_unit_must_propose"
+
+
+async def test_a_units_own_inspectorate_is_not_taken_for_that_of_the_province(own_province):
+    case = await own_province.propose(
+        UNIT, award_id=MERIT, kind="merit", subject_kind="collective", subject_name="Thanh tra"
+    )
+    found = await own_province.office.read(case)
+    assert (found["subject_name"], found["home_unit_id"]) == ("Thanh tra", "")
+
+
+async def test_the_successor_of_a_leader_from_another_bloc_does_not_lead(bloc):
+    await bloc.end_unit(LEADER, successor_id="so-y-te")
+    extension = {"until": format_days_ahead(2)} | WHY
+    assert not (
+        await (await bloc.province.sign_in("so-y-te")).act(f"{bloc.path}/scoring-extension", extension)
+    ).is_success
+    await bloc.do("scoring-extension", extension, by=DEPUTY)

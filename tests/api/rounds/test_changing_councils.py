@@ -1,0 +1,189 @@
+"""A council decides with today's members, and the signer and the clerk know what went before."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from sqlalchemy import delete, update
+
+from api.services.background.tasks import MemberWatch
+from suyton.adapters.persistence.tables.audit_log import NoticeRow
+from suyton.adapters.persistence.tables.bodies import AppointmentRow
+from suyton.domain.calendar import start_of_day, to_local_date
+from suyton.domain.invariants import Invariant
+from tests.api.callers import do_with_retries, format_days_ahead
+from tests.api.nominations.stages import SECRETARY, advance_nomination, create_nomination_at
+from tests.api.rounds.bloc import format_today, list_notice_codes
+from tests.pages.signing_in import open_as
+from tests.support.papers.plain_papers import SECRET
+
+pytestmark = pytest.mark.slow
+MEMBER_ROLE = "council_member/hoi-dong-tdkt"
+LEAVER, SUCCESSOR = "uy-vien-15", "van-phong"
+
+
+async def convene(province, **fields):
+    case = await create_nomination_at(province.client, "in_council", **fields)
+    return case, f"/sittings/{case['sitting_id']}"
+
+
+async def replace_member(province):
+    administrator = await province.sign_in("quan-tri")
+    await administrator.do(f"/people/{SUCCESSOR}/offices", {"office": MEMBER_ROLE, "begins_on": format_today()})
+    await administrator.do(f"/people/{LEAVER}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"})
+
+
+def list_violations(province, invariant):
+    found = province.database.consistency.find_violations(timedelta(0))
+    return [one for one in found if one.invariant is invariant]
+
+
+def end_roles(province, account_id, at):
+    with province.database.engine.begin() as connection:
+        connection.execute(update(AppointmentRow).filter_by(account_id=account_id).values(valid_to=at))
+
+
+async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(own_province):
+    _, sitting = await convene(own_province)
+    await replace_member(own_province)
+    await MemberWatch(own_province.database).run_once()
+    assert await list_notice_codes(await own_province.sign_in(SUCCESSOR), sitting) == ["sitting_convened"]
+    offered = (await open_as(own_province.client, SECRETARY, sitting)).form("record_presence").fields["present"]
+    assert (SUCCESSOR in offered, LEAVER in offered) == (True, False)
+
+    presence = {"present": [*offered, LEAVER], "closes_at": format_days_ahead(1)}
+    assert (await own_province.office.act(f"{sitting}/presence", presence)).json()["code"] == "not_a_seat"
+    await own_province.act(f"{sitting}/presence", presence | {"present": offered})
+    ballot = f"/ballots/{(await own_province.office.read(sitting))['ballot_id']}/papers"
+    for login in offered:
+        await do_with_retries(await own_province.sign_in(login), ballot, {"choices": {}, "rest": "yes"})
+    await own_province.wait_until_past(sitting, "voting")
+    minutes = " ".join((await own_province.read_paper(sitting, "council_minutes", "papers")).split())
+    assert "Thôi là thành viên kể từ khi triệu tập" in minutes
+    assert "Thành viên mới kể từ khi triệu tập" in minutes
+
+
+async def test_a_member_who_leaves_while_the_vote_is_open_has_no_task_and_no_written_opinion(own_province):
+    _, sitting = await convene(own_province)
+    present = [f"uy-vien-{number:02}" for number in range(1, 15)]
+    await own_province.act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+    await replace_member(own_province)
+    opinion = {
+        "member_id": LEAVER,
+        "choices": {},
+        "rest": "yes",
+        "paper": await own_province.office.hand_in("written_opinion"),
+    }
+    assert (await own_province.office.act(f"{sitting}/paper-opinions", opinion)).json()["code"] == "not_a_seat"
+    leaver = own_province.database.accounts.get_actor(LEAVER)
+    assert own_province.database.records.list_user_tasks(leaver, datetime.now(UTC)) == ()
+
+
+async def test_verify_reports_a_sitting_that_a_former_member_attended(own_province):
+    case, _ = await convene(own_province)
+    await advance_nomination(own_province.client, case["id"], "awaiting_decision")
+    assert list_violations(own_province, Invariant.ONE_VOICE) == []
+    end_roles(own_province, LEAVER, datetime.now(UTC) - timedelta(days=1))
+    assert [one.subject for one in list_violations(own_province, Invariant.ONE_VOICE)] == [
+        f"sitting:{case['sitting_id']}"
+    ]
+
+
+async def test_a_time_that_recurs_is_announced_again_and_a_lost_notice_is_found_and_sent(own_province):
+    _, sitting = await convene(own_province)
+    twelfth, fourteenth = format_days_ahead(12), format_days_ahead(14)
+    for meets_at in (twelfth, fourteenth, twelfth):
+        await own_province.act(f"{sitting}/postponement", {"meets_at": meets_at, "reason": "Trùng lịch"})
+    assert (await list_notice_codes(await own_province.sign_in(LEAVER), sitting)).count("sitting_postponed") == 3
+    assert list_violations(own_province, Invariant.NOTICES_TRUE) == []
+
+    database = own_province.database
+    newest = database.records.list_notices(database.accounts.get_actor(LEAVER), datetime.now(UTC)).items[0]
+    with database.engine.begin() as connection:
+        connection.execute(delete(NoticeRow).filter_by(key=newest.key))
+    (violation,) = list_violations(own_province, Invariant.NOTICES_TRUE)
+    database.data_repairs.repair_violation(violation, datetime.now(UTC))
+    assert list_violations(own_province, Invariant.NOTICES_TRUE) == []
+
+
+async def test_the_next_signer_reads_why_a_draft_was_sent_back_and_that_the_nominee_has_his_name(own_province):
+    chairman = own_province.database.accounts.get_actor("chu-tich").name
+    case = await create_nomination_at(
+        own_province.client, "in_signing", subject_kind="individual", subject_name=chairman
+    )
+    signer = await own_province.sign_in("pho-chu-tich")
+    await do_with_retries(signer, f"/decisions/{case['decision_id']}/sending-back", {"reason": "Có đơn tố cáo"})
+    await own_province.wait_until_past(f"/nominations/{case['id']}", "in_signing")
+    case = await advance_nomination(own_province.client, case["id"], "in_signing", draft={"signer_id": "chu-tich"})
+    card = (await open_as(own_province.client, "chu-tich", f"/decisions/{case['decision_id']}")).words
+    assert "Dự thảo trước đã bị trả lại" in card
+    assert "Có đơn tố cáo" in card
+    assert "trùng tên với người ký" in card
+
+
+async def test_the_former_signer_is_told_of_a_reassignment(own_province):
+    decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
+    await own_province.act(f"{decision}/reassignment", {"signer_id": "chu-tich", "reason": "Đi công tác"})
+    assert (await list_notice_codes(await own_province.sign_in("pho-chu-tich"), decision))[0] == "no_longer_to_sign"
+
+
+async def test_a_hold_between_signature_and_seal_is_told_that_the_draft_can_be_sent_back(own_province):
+    case = await create_nomination_at(own_province.client, "in_signing")
+    signer = await own_province.sign_in("pho-chu-tich")
+    await do_with_retries(signer, f"/decisions/{case['decision_id']}/signature", {"secret": SECRET})
+    refusal = await own_province.office.act(
+        f"/nominations/{case['id']}/holds", {"cause": "inspection", "reason": "Khởi tố"}
+    )
+    assert "send it back" in refusal.json()["detail"]
+
+
+async def test_verify_reports_a_unit_that_an_earlier_release_recorded_as_a_collective_within_itself(own_province):
+    await create_nomination_at(
+        own_province.client, "in_appraisal", subject_kind="collective", subject_name="Tập thể Sở Pháp chế"
+    )
+    assert list_violations(own_province, Invariant.ONE_SOURCE) == []
+    await own_province.office.do("/units/so-tu-phap/spelling", {"name": "Sở Pháp chế"})
+    (violation,) = list_violations(own_province, Invariant.ONE_SOURCE)
+    assert "that unit itself" in violation.detail
+
+
+async def test_verify_reports_a_merged_unit_that_its_successor_nominates_as_a_collective_of_its_own(own_province):
+    merger = {"decision_number": "9/QĐ", "ended_on": format_today(), "successor_id": "so-tu-phap"}
+    await own_province.office.do("/units/so-y-te/merger", merger)
+    await create_nomination_at(
+        own_province.client, "in_appraisal", subject_kind="collective", subject_name="Tập thể Sở Y tế"
+    )
+    (violation,) = list_violations(own_province, Invariant.ONE_SOURCE)
+    assert "merged into it" in violation.detail
+
+
+async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees_it(own_province, monkeypatch):
+    decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
+    await do_with_retries(await own_province.sign_in("pho-chu-tich"), f"{decision}/signature", {"secret": SECRET})
+    assert "đã thôi giữ chức vụ" not in (await open_as(own_province.client, "van-thu", decision)).words
+
+    end_roles(own_province, "pho-chu-tich", datetime.now(UTC))
+    tomorrow = start_of_day(to_local_date(datetime.now(UTC)) + timedelta(days=1))
+    monkeypatch.setattr("suyton.domain.decision.decision.start_of_day", lambda _: tomorrow)
+    assert "đã thôi giữ chức vụ" in (await open_as(own_province.client, "van-thu", decision)).words
+    await do_with_retries(await own_province.sign_in("van-thu"), f"{decision}/issue", {"secret": SECRET})
+    listed = await (await own_province.sign_in("kiem-toan")).read_list("/exceptions", kind="against_record")
+    assert any("signer_left" in one["details"] for one in listed)
+
+
+async def test_a_stand_in_has_no_seat_of_their_own_in_another_sitting(own_province):
+    rule = {"rule": "policy.stand_ins", "value": ["allowed"], "source": "Quy chế", "is_checked": True}
+    await (await own_province.sign_in("quan-tri")).do("/provinces/bac-kan/rules", rule)
+    _, first = await convene(own_province)
+    appointment = {"office": MEMBER_ROLE, "begins_on": format_today()}
+    await (await own_province.sign_in("quan-tri")).do(f"/people/{SUCCESSOR}/offices", appointment)
+    letter = {
+        "number": "1/GUQ",
+        "dated_on": format_today(),
+        "paper": await own_province.office.hand_in("stand_in_appointment"),
+    }
+    await own_province.act(f"{first}/stand-ins", {"member_id": LEAVER, "account_id": SUCCESSOR} | letter)
+    assert (await list_notice_codes(await own_province.sign_in(SUCCESSOR), first))[0] == "sitting_convened"
+
+    _, second = await convene(own_province, unit_id="so-y-te")
+    for sitting in (first, second):
+        assert SUCCESSOR not in [one["account_id"] for one in (await own_province.office.read(sitting))["seats"]]

@@ -1,0 +1,33 @@
+"""Which wordings mean a unit itself, and which a collective within it."""
+
+import pytest
+
+from suyton.domain.record.identity import is_name_of_unit
+
+EDUCATION = ("Sở Giáo dục và Đào tạo", "Sở GD&ĐT")
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "Tập thể Sở Giáo dục và Đào tạo",
+        "Cán bộ, CCVC Sở Giáo dục & Đào tạo tỉnh Sơn Hà",
+        "SỞ GDĐT (tập thể)",
+        "so giao duc va dao tao son ha",
+        "Sở Giáo dục",
+    ],
+)
+def test_another_wording_of_its_name_is_the_unit(name):
+    assert is_name_of_unit(name, EDUCATION, "Tỉnh Sơn Hà")
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["Tập thể lãnh đạo Sở GD&ĐT", "Văn phòng Sở GD&ĐT", "Sở GD&ĐT (Phòng Khảo thí)", "Công đoàn Sở GD&ĐT", "Tập thể"],
+)
+def test_a_part_of_the_unit_is_not_the_unit(name):
+    assert not is_name_of_unit(name, EDUCATION, "Tỉnh Sơn Hà")
+
+
+def test_the_people_and_staff_of_a_commune_are_its_committee():
+    assert is_name_of_unit("Nhân dân và cán bộ xã Phủ Thông", ["UBND xã Phủ Thông"], "Tỉnh Sơn Hà")
