@@ -67,8 +67,8 @@ from suyton.domain.round.ballot import (
     SlateExclusion,
     find_ballot_exclusion_reason,
     has_missed_ballot,
-    is_result_contested,
     list_level_candidates,
+    may_adopt_scores,
     preview_bloc_ballot,
 )
 from suyton.domain.round.bloc_round import BlocRound, build_award_ballot_rule, build_role_scopes, count_leading_places
@@ -205,10 +205,6 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
             one for one in tasks if one not in own_tasks and (one.subject != round_.chain or one.scope_id not in ended)
         ],
     )
-
-
-def may_adopt_scores(round_: BlocRound, nominations: Iterable[Nomination]) -> bool:
-    return not round_.has_result or is_result_contested(nominations)
 
 
 def list_adoption_notes(ctx: PageContext, round_: BlocRound) -> Iterator[str]:

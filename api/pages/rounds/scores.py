@@ -18,6 +18,7 @@ from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.pages.rounds.open_dossiers import list_round_nominations
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import SnapshotRoute
+from suyton.domain.round.ballot import may_adopt_scores
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
@@ -159,9 +160,7 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.get_visible_round(round_id)
     grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
     rulebook, corrects = rounds.find_case_rulebook(ctx, round_), round_.stage is not RoundStage.SCORING
-    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and rounds.may_adopt_scores(
-        round_, list_round_nominations(ctx, round_)
-    )
+    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(round_, list_round_nominations(ctx, round_))
     awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
     # While scores are awaited, and once they are adopted, only whoever asks for the form gets it.
     is_asked_for = bool({"missing", "correct"} & {*ctx.query_params}) or ctx.request.method == "POST"
