@@ -125,13 +125,13 @@ class Operation:
 
 
 @pytest.fixture(scope="module")
-async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[ApiClient]:
+async def caller(service_after_story: Service, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[ApiClient]:
     """Return the standing body's client on a copy of the played year.
 
     Temporal is unavailable, so nothing done here is visible elsewhere.
     """
     file = tmp_path_factory.mktemp("described") / "suyton.db"
-    there = played.app.state.container.settings
+    there = service_after_story.app.state.container.settings
     with (
         closing(sqlite3.connect(there.database_url.removeprefix("sqlite:///"))) as source,
         closing(sqlite3.connect(file)) as copy,
@@ -146,10 +146,10 @@ async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> A
 
 
 @pytest.fixture(scope="module")
-async def operations(caller: ApiClient, played: Service) -> list[Operation]:
+async def operations(caller: ApiClient, service_after_story: Service) -> list[Operation]:
     """Every operation; those that only read come first, and see the year as it was played."""
     document = (await caller.client.get(f"{API}/openapi.json")).json()
-    records = played.database.records
+    records = service_after_story.database.records
     case = records.get_nomination(f"2023.vhxh.ban-dan-toc.{FLAG}")
     decision = records.get_decision(case.decision_id)
     (ballot,) = records.list_ballot_views("round:2023.vhxh")

@@ -44,8 +44,8 @@ async def test_a_null_character_in_a_url_is_refused_on_every_database(database, 
             assert (page.status_code, "<html" in page.text, "“facts”" in page.text) == (status, True, False)
 
 
-async def test_a_refusal_names_only_the_first_few_invalid_items(office):
-    answer = await office.act(
+async def test_a_refusal_names_only_the_first_few_invalid_items(standing_body):
+    answer = await standing_body.act(
         "/decisions", {"title": "T", "award_id": "a", "signer_id": "s", "nomination_ids": [1] * 5_000}
     )
     assert read_problem(answer) == (422, "request_invalid")
@@ -57,21 +57,21 @@ async def test_a_refusal_names_only_the_first_few_invalid_items(office):
     ("body", "field"),
     [({"nomination_ids": [1] * 200_000}, "body.nomination_ids"), (dict.fromkeys(map(str, range(50_000))), "body")],
 )
-async def test_the_items_of_an_endless_list_are_not_even_validated(office, body, field):
-    answer = await office.act("/decisions", body)
+async def test_the_items_of_an_endless_list_are_not_even_validated(standing_body, body, field):
+    answer = await standing_body.act("/decisions", body)
     assert (read_problem(answer), answer.json()["facts"]) == (
         (422, "request_invalid"),
         {field: "has more than 10000 items"},
     )
 
 
-async def test_a_refusal_does_not_repeat_an_endless_name(office):
-    answer = await office.act("/nominations/n/withdrawal", {"reason": "Sai", "x" * 100_000: 1})
+async def test_a_refusal_does_not_repeat_an_endless_name(standing_body):
+    answer = await standing_body.act("/nominations/n/withdrawal", {"reason": "Sai", "x" * 100_000: 1})
     assert (read_problem(answer), len(answer.content) < 2_000) == ((422, "request_invalid"), True)
 
 
 @pytest.mark.parametrize("lookup", ["redact_refusal", "find_missing_steps", "replace_ids_with_names"])
-async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(office, monkeypatch, lookup):
+async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(standing_body, monkeypatch, lookup):
     for failure, problem in (
         (OUTAGE, (503, "register_away")),
         (Unrecordable(), (422, "unrecordable")),
@@ -79,37 +79,37 @@ async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(office
     ):
         monkeypatch.setattr(f"api.error_handlers.{lookup}", fail_with(failure))
         async with asyncio.timeout(20):  # a handler that waits for the body a second time never ends
-            assert read_problem(await office.act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
+            assert read_problem(await standing_body.act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
 
 
-async def test_an_error_page_that_cannot_reach_the_database_says_so(without_temporal, monkeypatch):
+async def test_an_error_page_that_cannot_reach_the_database_says_so(client_without_temporal, monkeypatch):
     monkeypatch.setattr("api.pages.base.error_page.build_page_context", fail_with(OUTAGE))
-    page = await without_temporal.get("/nothing")
+    page = await client_without_temporal.get("/nothing")
     assert (page.status_code, "<html" in page.text) == (503, True)
 
 
-async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(office, monkeypatch):
+async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(standing_body, monkeypatch):
     monkeypatch.setattr("api.routes.people.list_recent_acts", fail_with(Panic()))
-    monkeypatch.setattr(office.client._transport, "raise_app_exceptions", False)
-    answer = await office.ask("/recent-acts")
+    monkeypatch.setattr(standing_body.client._transport, "raise_app_exceptions", False)
+    answer = await standing_body.ask("/recent-acts")
     assert read_problem(answer) == (500, "internal_error")
     assert answer.headers["X-Request-ID"]
 
 
-async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(office):
-    answer = await office.act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
+async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(standing_body):
+    answer = await standing_body.act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
     assert (read_problem(answer), "too long" in answer.json()["detail"]) == ((400, "idempotency_key_missing"), True)
 
 
 @pytest.mark.parametrize(
     ("method", "path"), [("GET", "/nominations"), ("GET", "/me"), ("POST", "/nominations"), ("POST", "/tokens")]
 )
-async def test_a_program_that_leaves_out_the_prefix_is_told_the_url(office, method, path):
-    answer = await office.client.request(method, path, headers=office.headers)
+async def test_a_program_that_leaves_out_the_prefix_is_told_the_url(standing_body, method, path):
+    answer = await standing_body.client.request(method, path, headers=standing_body.headers)
     assert (read_problem(answer), API + path in answer.json()["detail"]) == ((404, "not_found"), True)
 
 
-async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_reference(office):
+async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_reference(standing_body):
     for path, advice in (
         ("/api/v1/nominations/n/withdraw", " /api/v1/nominations/n/withdrawal."),
         ("/api/v1/token", " /api/v1/tokens."),
@@ -117,7 +117,7 @@ async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_refe
         ("/v1/nominations", " /api/v1/nominations."),
         ("/api/v1/nominations/n/approve", " /docs"),
     ):
-        answer = await office.client.post(path, headers=office.headers)
+        answer = await standing_body.client.post(path, headers=standing_body.headers)
         assert (read_problem(answer), advice in answer.json()["detail"]) == ((404, "not_found"), True), path
 
 
@@ -127,10 +127,10 @@ async def test_the_id_of_a_new_record_does_not_hide_the_refusal_of_a_proposal(un
     assert read_problem(await unit.act(path, proposal)) == (422, "award_unknown")
 
 
-async def test_an_unknown_field_is_answered_with_the_known_ones(office):
-    answer = await office.act("/nominations/n/appraisal", {"reason": "Đạt"})
+async def test_an_unknown_field_is_answered_with_the_known_ones(standing_body):
+    answer = await standing_body.act("/nominations/n/appraisal", {"reason": "Đạt"})
     assert "remark" in answer.json()["detail"].partition("has the fields:")[2]
 
 
-async def test_a_chain_in_place_of_an_id_is_not_only_called_misspelt(office):
-    assert "without “round:”" in (await office.act("/rounds/round:2023.vhxh/report", {})).json()["detail"]
+async def test_a_chain_in_place_of_an_id_is_not_only_called_misspelt(standing_body):
+    assert "without “round:”" in (await standing_body.act("/rounds/round:2023.vhxh/report", {})).json()["detail"]

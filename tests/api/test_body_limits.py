@@ -189,10 +189,10 @@ def a_form(chars: int, headers: str = "") -> bytes:
 
 
 @pytest.mark.parametrize("charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"'])
-async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_temporal, charset):
+async def test_a_form_in_another_encoding_is_refused_before_it_is_read(client_without_temporal, charset):
     """Decoding this input as punycode blocked the whole service for 38 seconds."""
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
-        answer = await without_temporal.post(
+        answer = await client_without_temporal.post(
             "/sign-in",
             content=a_form(1_000_000),
             headers={
@@ -215,9 +215,9 @@ async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_t
     ],
     ids=["too long", "with a file", "a long header", "many headers", "many fields"],
 )
-async def test_a_form_without_files_stays_small(without_temporal, status, body):
+async def test_a_form_without_files_stays_small(client_without_temporal, status, body):
     kind = {"Content-Type": "multipart/form-data; boundary=b; charset=UTF-8"}
-    answer = await without_temporal.post("/sign-in", content=body, headers=kind)
+    answer = await client_without_temporal.post("/sign-in", content=body, headers=kind)
     assert answer.status_code == status
     assert "<html" in answer.text
-    assert (await without_temporal.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401
+    assert (await client_without_temporal.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401

@@ -51,54 +51,54 @@ async def handed_in(client: httpx.AsyncClient) -> tuple[ApiClient, Json]:
     return unit, (await unit.upload("Quyết định.pdf", "evidence", PROOF)).json()
 
 
-async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(without_temporal):
-    unit, _ = await handed_in(without_temporal)
+async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(client_without_temporal):
+    unit, _ = await handed_in(client_without_temporal)
     assert (await unit.ask(DOCUMENT_URL)).content == PROOF
-    assert (await (await sign_in_client(without_temporal, "kiem-toan")).ask(DOCUMENT_URL)).content == PROOF
+    assert (await (await sign_in_client(client_without_temporal, "kiem-toan")).ask(DOCUMENT_URL)).content == PROOF
     for login in ("so-y-te", "truong-khoi", "so-noi-vu", "chu-tich", "quan-tri"):
-        outsider = await sign_in_client(without_temporal, login)
+        outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
 
 
-async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(without_temporal):
-    unit, reference = await handed_in(without_temporal)
+async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(client_without_temporal):
+    unit, reference = await handed_in(client_without_temporal)
     await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
-    assert (await (await sign_in_client(without_temporal, "so-noi-vu")).ask(DOCUMENT_URL)).content == PROOF
+    assert (await (await sign_in_client(client_without_temporal, "so-noi-vu")).ask(DOCUMENT_URL)).content == PROOF
     # The unit's bloc does not read its record.
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
-        outsider = await sign_in_client(without_temporal, login)
+        outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
 
 
-async def test_naming_anothers_file_is_no_way_to_read_it(without_temporal):
-    _, reference = await handed_in(without_temporal)
-    thief = await sign_in_client(without_temporal, "so-y-te")
+async def test_naming_anothers_file_is_no_way_to_read_it(client_without_temporal):
+    _, reference = await handed_in(client_without_temporal)
+    thief = await sign_in_client(client_without_temporal, "so-y-te")
     named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
     assert read_problem(named) == (422, "document_missing")
     assert read_problem(await thief.ask(DOCUMENT_URL)) == (404, "unknown")
 
 
-async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(without_temporal):
-    _, reference = await handed_in(without_temporal)
-    page = await open_as(without_temporal, "so-y-te", "/subjects/so-y-te")
+async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_without_temporal):
+    _, reference = await handed_in(client_without_temporal)
+    page = await open_as(client_without_temporal, "so-y-te", "/subjects/so-y-te")
     form = next(one for one in page.forms if one.fields.get("fact_kind") == ["rating"])
     typed = {"fact:year": "2022", "fact:level": "excellent", "kept": json.dumps(reference)}
-    refused = await send(without_temporal, form, typed)
+    refused = await send(client_without_temporal, form, typed)
     assert refused.status_code == 422
     assert "Không tìm thấy tài liệu đính kèm" in refused.text
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
-    assert (await without_temporal.get(url)).status_code == 404
+    assert (await client_without_temporal.get(url)).status_code == 404
 
 
-async def test_a_page_gives_a_file_to_nobody_else_either(without_temporal):
-    await handed_in(without_temporal)
+async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal):
+    await handed_in(client_without_temporal)
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
-    await sign_in(without_temporal, "ban-dan-toc")
-    given = await without_temporal.get(url, params={"name": "a.bat"})
+    await sign_in(client_without_temporal, "ban-dan-toc")
+    given = await client_without_temporal.get(url, params={"name": "a.bat"})
     assert given.content == PROOF
     assert given.headers["content-disposition"] == "attachment; filename*=UTF-8''a.bat.txt"
-    await sign_in(without_temporal, "so-y-te")
-    answer = await without_temporal.get(url)
+    await sign_in(client_without_temporal, "so-y-te")
+    answer = await client_without_temporal.get(url)
     assert answer.status_code == 404
     assert PROOF not in answer.content
 

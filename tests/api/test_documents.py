@@ -13,7 +13,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 MEGABYTE = 1024 * 1024
 
 
-async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_temporal, unit):
+async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(client_without_temporal, unit):
     content = "Báo cáo thành tích".encode()
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
     assert stored.status_code == 201, stored.text
@@ -21,7 +21,7 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_
     assert reference["sha256"] == hashlib.sha256(content).hexdigest()
     assert (reference["name"], reference["size"]) == ("Bao-cao.txt", len(content))
     assert reference["media_type"] == "text/plain"
-    fetched = await without_temporal.get(stored.headers["location"], headers=unit.headers)
+    fetched = await client_without_temporal.get(stored.headers["location"], headers=unit.headers)
     assert fetched.content == content
     assert fetched.headers["content-type"] == "application/octet-stream"
     disposition = fetched.headers["content-disposition"]
@@ -49,20 +49,20 @@ async def test_a_document_over_the_limit_is_refused(unit):
     assert longer.json()["facts"] == {"limit": str(UPLOAD_LIMIT_MB)}
 
 
-async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(without_temporal):
+async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(client_without_temporal):
     # No file, so that the store's own limit is not what answers; and no word of its length.
     async def body() -> AsyncIterator[bytes]:
         for _ in range(UPLOAD_LIMIT_MB * 6):
             yield b" " * MEGABYTE
 
     headers = {"Content-Type": "application/json"}
-    answer = await without_temporal.post(f"{API}/session", content=body(), headers=headers)
+    answer = await client_without_temporal.post(f"{API}/session", content=body(), headers=headers)
     assert read_problem(answer) == (413, "request_too_large")
 
 
-async def test_documents_are_for_those_who_have_signed_in(without_temporal, unit):
+async def test_documents_are_for_those_who_have_signed_in(client_without_temporal, unit):
     url = f"{API}/documents/{'0' * 64}"
-    assert read_problem(await without_temporal.get(url)) == (401, "not_signed_in")
+    assert read_problem(await client_without_temporal.get(url)) == (401, "not_signed_in")
     assert read_problem(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
     assert read_problem(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
 

@@ -25,9 +25,9 @@ HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 
 
 @pytest.fixture
-async def admin(without_temporal):
-    await sign_in(without_temporal, "quan-tri")
-    return without_temporal
+async def admin(client_without_temporal):
+    await sign_in(client_without_temporal, "quan-tri")
+    return client_without_temporal
 
 
 async def send(keeper, content, name="don-vi.xlsx", what="units", **more):

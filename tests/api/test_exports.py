@@ -12,26 +12,26 @@ from tests.api.callers import API, read_problem
 from tests.fixtures.province import PASSWORD
 
 
-async def test_an_export_too_many_must_be_retried_later(without_temporal):
-    transport = without_temporal._transport
+async def test_an_export_too_many_must_be_retried_later(client_without_temporal):
+    transport = client_without_temporal._transport
     assert isinstance(transport, httpx.ASGITransport)
     container: Container = cast(FastAPI, transport.app).state.container
-    await without_temporal.post("/sign-in", data={"login": "kiem-toan", "password": PASSWORD})
+    await client_without_temporal.post("/sign-in", data={"login": "kiem-toan", "password": PASSWORD})
     for path in ("/history.xlsx", "/nominations.csv"):
         with ExitStack() as taken:
             for _ in range(MAX_CONCURRENT_EXPORTS):
                 taken.enter_context(container.exports.hold_slot())
-            refused = await without_temporal.get(path)
+            refused = await client_without_temporal.get(path)
             assert (refused.status_code, refused.headers["retry-after"]) == (503, "15")
             assert "Hãy thử lại sau 15 giây" in refused.text
-            assert (await without_temporal.get("/nominations")).status_code == 200
-        assert (await without_temporal.get(path)).status_code == 200
+            assert (await client_without_temporal.get("/nominations")).status_code == 200
+        assert (await client_without_temporal.get(path)).status_code == 200
 
 
-async def test_a_year_of_the_archive_is_one_that_there_can_be(without_temporal, auditor):
+async def test_a_year_of_the_archive_is_one_that_there_can_be(client_without_temporal, auditor):
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):
             assert read_problem(await auditor.ask(path, year=year)) == (422, "request_invalid")
     headers = auditor.headers | {"Last-Event-ID": "9" * 5000}
-    answer = await without_temporal.get(f"{API}/events/stream", headers=headers)
+    answer = await client_without_temporal.get(f"{API}/events/stream", headers=headers)
     assert read_problem(answer) == (404, "unknown")

@@ -31,16 +31,16 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
         yield browser
 
 
-async def test_nothing_but_styles_and_scripts_is_cached_by_a_browser_or_a_proxy(without_temporal, unit):
+async def test_nothing_but_styles_and_scripts_is_cached_by_a_browser_or_a_proxy(client_without_temporal, unit):
     paper = await unit.upload("a.pdf", "other", build_plain_pdf())
     answers = [await unit.ask(path) for path in ("/me", "/tasks", "/nominations", "/history")]
     answers += [paper, await unit.ask(f"/documents/{paper.json()['sha256']}")]
-    answers += [await without_temporal.get(path) for path in ("/sign-in", "/tasks", "/nowhere")]
+    answers += [await client_without_temporal.get(path) for path in ("/sign-in", "/tasks", "/nowhere")]
     for answer in answers:
         assert answer.headers["cache-control"] == "no-store", answer.url
     page = answers[-3].text
     style = page.partition('rel="stylesheet" href="')[2].partition('"')[0]
-    cache_control = (await without_temporal.get(style)).headers["cache-control"]
+    cache_control = (await client_without_temporal.get(style)).headers["cache-control"]
     assert "max-age=31536000" in cache_control
 
 
@@ -57,8 +57,8 @@ async def test_over_https_the_session_cookie_has_a_name_no_other_host_can_set(ov
     assert (await over_https.get(f"{API}/me")).status_code == 401
 
 
-async def test_without_https_nobody_is_told_to_use_it(without_temporal):
-    assert "strict-transport-security" not in (await without_temporal.get("/sign-in")).headers
+async def test_without_https_nobody_is_told_to_use_it(client_without_temporal):
+    assert "strict-transport-security" not in (await client_without_temporal.get("/sign-in")).headers
 
 
 async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatch):
@@ -77,23 +77,23 @@ async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatc
 @pytest.mark.parametrize(
     ("asked", "led_to"), [("/tasks/?year=2024", "/tasks?year=2024"), (f"{API}/me/", f"{API}/me"), ("//evil.test/", "/")]
 )
-async def test_the_host_that_a_request_names_decides_no_redirect(without_temporal, asked, led_to):
+async def test_the_host_that_a_request_names_decides_no_redirect(client_without_temporal, asked, led_to):
     request = httpx.Request("GET", f"http://service.test{asked}", headers={"Host": "evil.test"})
-    answer = await without_temporal.send(request)
+    answer = await client_without_temporal.send(request)
     assert answer.is_redirect
     assert answer.headers["location"] == led_to
 
 
 @pytest.mark.parametrize("path", ["/health/live", f"{API}/openapi.json", "/sign-in", "/nowhere"])
-async def test_head_is_answered_as_get_is_without_the_body(without_temporal, path):
-    get_response, head = await without_temporal.get(path), await without_temporal.head(path)
+async def test_head_is_answered_as_get_is_without_the_body(client_without_temporal, path):
+    get_response, head = await client_without_temporal.get(path), await client_without_temporal.head(path)
     assert (head.status_code, head.content) == (get_response.status_code, b"")
     assert head.headers["content-length"] == get_response.headers["content-length"]
 
 
-async def test_the_head_of_a_stream_is_not_kept_open(without_temporal, unit):
+async def test_the_head_of_a_stream_is_not_kept_open(client_without_temporal, unit):
     async with asyncio.timeout(5):
-        head = await without_temporal.head(f"{API}/events/stream", headers=unit.headers)
+        head = await client_without_temporal.head(f"{API}/events/stream", headers=unit.headers)
     assert head.headers["content-type"].startswith("text/event-stream")
 
 
@@ -106,14 +106,14 @@ async def test_the_head_of_a_stream_is_not_kept_open(without_temporal, unit):
         ("/health/live", "GET, HEAD"),
     ],
 )
-async def test_a_wrong_method_is_answered_with_the_allowed_ones(without_temporal, path, taken):
-    refused = await without_temporal.put(path)
+async def test_a_wrong_method_is_answered_with_the_allowed_ones(client_without_temporal, path, taken):
+    refused = await client_without_temporal.put(path)
     assert (refused.status_code, refused.headers["allow"]) == (405, taken)
 
 
 @pytest.mark.parametrize(
     ("form", "page"), [("/nominations/x/acts/pass_appraisal", "/nominations/x"), ("/sign-out", "/")]
 )
-async def test_the_url_of_a_form_leads_to_its_page(without_temporal, form, page):
-    opened = await without_temporal.get(form)
+async def test_the_url_of_a_form_leads_to_its_page(client_without_temporal, form, page):
+    opened = await client_without_temporal.get(form)
     assert (opened.status_code, opened.headers["location"]) == (303, page)

@@ -51,8 +51,8 @@ def strip_texts(schema):
     return sorted(map(strip_texts, schema), key=str) if isinstance(schema, list) else schema
 
 
-async def test_each_act_keeps_its_input_hash(office, monkeypatch):
-    found, today = {}, await office.read("/openapi.json")
+async def test_each_act_keeps_its_input_hash(standing_body, monkeypatch):
+    found, today = {}, await standing_body.read("/openapi.json")
 
     def note_hash_and_refuse(self, key, actor, at, reason="", attachments=(), asked=""):
         found[path] = asked[:16]
@@ -65,11 +65,11 @@ async def test_each_act_keeps_its_input_hash(office, monkeypatch):
         url = re.sub(r"{(\w+)}", lambda name: str(IDS.get(name[1], "ban-dan-toc")), path)
         example = get_body_schema(today, path)["examples"][0]
         body = example | {"reason": "Nhầm."} if "reason" in example else example
-        await office.act(url, body, key="released-key")
+        await standing_body.act(url, body, key="released-key")
     assert found == HASHES
 
 
-async def test_each_body_keeps_its_fields_and_limits(office):
-    today = await office.read("/openapi.json")
+async def test_each_body_keeps_its_fields_and_limits(standing_body):
+    today = await standing_body.read("/openapi.json")
     for path in HASHES:
         assert strip_texts(get_body_schema(today, path)) == strip_texts(get_body_schema(RELEASED, path)), path

@@ -62,8 +62,11 @@ def cost(service, monkeypatch):
 
 
 @pytest.mark.slow
-async def test_the_commonest_requests_cost_no_more_than_they_did(caller, cost):
-    unit, office = await sign_in_client(caller, "so-y-te"), await sign_in_client(caller, "so-noi-vu")
+async def test_the_commonest_requests_cost_no_more_than_they_did(anonymous_client, cost):
+    unit, office = (
+        await sign_in_client(anonymous_client, "so-y-te"),
+        await sign_in_client(anonymous_client, "so-noi-vu"),
+    )
     await unit.read("/tasks")
     first_use = await office.ask("/me")
     # The first proposal stores the rules that it names.

@@ -17,54 +17,54 @@ async def send_return(caller: httpx.AsyncClient, case: str, typed: Json) -> http
     return await caller.post(form.action, data=form.fields | typed, follow_redirects=True)
 
 
-async def test_the_receipt_of_a_wrong_return_takes_it_back(caller, service):
-    case = await proposed(caller, UNITS[0], "Cứu nạn")
-    await sign_in(caller, "so-noi-vu")
-    done = await send_return(caller, case, {"reason": "Thiếu biên bản"})
+async def test_the_receipt_of_a_wrong_return_takes_it_back(anonymous_client, service):
+    case = await proposed(anonymous_client, UNITS[0], "Cứu nạn")
+    await sign_in(anonymous_client, "so-noi-vu")
+    done = await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})
     assert stage_of(service, case) == "returned"
     way_back = read_page(done.text).form("take_back")
-    after = await caller.post(way_back.action, data=way_back.fields, follow_redirects=True)
+    after = await anonymous_client.post(way_back.action, data=way_back.fields, follow_redirects=True)
     assert "Rút lại việc vừa làm" in after.text
     assert stage_of(service, case) == "in_appraisal"
     assert "take_back" not in read_page(after.text).acts
 
 
-async def test_many_acts_are_taken_back_together(caller, service):
-    cases = [await proposed(caller, unit, "Dập cháy") for unit in UNITS]
-    await sign_in(caller, "so-noi-vu")
+async def test_many_acts_are_taken_back_together(anonymous_client, service):
+    cases = [await proposed(anonymous_client, unit, "Dập cháy") for unit in UNITS]
+    await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
-    form = (await open_page(caller, "/many", ticked)).form("return_for_supplement")
+    form = (await open_page(anonymous_client, "/many", ticked)).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
-    done = await caller.post("/many", data=sent, follow_redirects=True)
+    done = await anonymous_client.post("/many", data=sent, follow_redirects=True)
     while "refresh" in done.headers:
-        done = await caller.get(done.url)
+        done = await anonymous_client.get(done.url)
     results = read_page(done.text)
     (way_back,) = [one for one in results.links if one.startswith("/many?act=take_back")]
-    assert done.url.path in (await open_page(caller, "/recent")).links
-    review = (await open_page(caller, way_back)).form("take_back")
-    await caller.post(review.action, data=review.fields, follow_redirects=True)
+    assert done.url.path in (await open_page(anonymous_client, "/recent")).links
+    review = (await open_page(anonymous_client, way_back)).form("take_back")
+    await anonymous_client.post(review.action, data=review.fields, follow_redirects=True)
     assert {stage_of(service, one) for one in cases} == {"in_appraisal"}
 
 
-async def test_what_one_wrote_last_is_chosen_instead_of_typed(caller, service):
-    first, second = [await proposed(caller, unit, "Vượt lũ") for unit in UNITS]
-    await sign_in(caller, "so-noi-vu")
-    await send_return(caller, first, {"reason": "Thiếu chữ ký"})
-    page = await open_page(caller, f"/nominations/{second}")
+async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, service):
+    first, second = [await proposed(anonymous_client, unit, "Vượt lũ") for unit in UNITS]
+    await sign_in(anonymous_client, "so-noi-vu")
+    await send_return(anonymous_client, first, {"reason": "Thiếu chữ ký"})
+    page = await open_page(anonymous_client, f"/nominations/{second}")
     assert "Thiếu chữ ký" in page.form("return_for_supplement").text  # offered to be chosen
-    await send_return(caller, second, {"reason": "", "reason.phrase": "Thiếu chữ ký"})
+    await send_return(anonymous_client, second, {"reason": "", "reason.phrase": "Thiếu chữ ký"})
     for case in (first, second):
         assert service.database.records.get_nomination(case).reason == "Thiếu chữ ký"
 
 
-async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(caller, service):
-    case = await proposed(caller, UNITS[0], "Hộ đê trong đêm")
-    await sign_in(caller, "so-noi-vu")
-    await send_return(caller, case, {"reason": "Thiếu biên bản"})  # reads the receipt
-    recent = (await caller.get("/recent")).text
+async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(anonymous_client, service):
+    case = await proposed(anonymous_client, UNITS[0], "Hộ đê trong đêm")
+    await sign_in(anonymous_client, "so-noi-vu")
+    await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})  # reads the receipt
+    recent = (await anonymous_client.get("/recent")).text
     (way_back,) = [one for one in read_page(recent).forms if f"/{case}/acts/" in one.action]
     undone = {**way_back.fields, "onward": "/recent"}
-    after = await caller.post(way_back.action, data=undone, follow_redirects=True)
+    after = await anonymous_client.post(way_back.action, data=undone, follow_redirects=True)
     assert after.url.path == "/recent"
     assert stage_of(service, case) == "in_appraisal"
     assert "<s>" in after.text

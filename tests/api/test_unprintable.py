@@ -18,9 +18,9 @@ NAMED = [
 ]  # fmt: skip
 
 
-async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(office, admin):
+async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(standing_body, admin):
     for number, (login, path, body) in enumerate(NAMED):
-        caller = office if login == "so-noi-vu" else admin
+        caller = standing_body if login == "so-noi-vu" else admin
         for typed, refusal in (
             ("Ban 😀", "sign_unprintable"),
             ("Ban\r\nMới", "name_has_line_break"),

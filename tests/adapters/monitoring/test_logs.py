@@ -70,8 +70,8 @@ def test_a_persistent_error_is_logged_once_a_minute_with_its_count(written, monk
     assert second.endswith("tried 100 times also=99")
 
 
-async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(without_temporal, capfd):
-    leader = await sign_in_client(without_temporal, "pho-khoi")
+async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(client_without_temporal, capfd):
+    leader = await sign_in_client(client_without_temporal, "pho-khoi")
     configure_logging("INFO", log_format="json")
     extension = {"until": format_days_ahead(6), "reason": "Chờ ông An"}
     answer = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)

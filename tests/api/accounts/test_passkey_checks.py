@@ -55,13 +55,13 @@ def typed(value: object) -> str:
 
 
 @pytest.fixture
-async def visitor(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> Visitor:
+async def visitor(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> Visitor:
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.add_appointment(KEEPER["login"], held)
     item = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     sqlite_database.cases.record_decision(samples.drafted((item,)))
-    opened = await without_temporal.post(f"{API}/session", json=KEEPER)
+    opened = await client_without_temporal.post(f"{API}/session", json=KEEPER)
     now = datetime.now(UTC)
     with sqlite_database.engine.begin() as connection:
         connection.execute(
@@ -71,7 +71,7 @@ async def visitor(without_temporal: httpx.AsyncClient, sqlite_database: Database
             ),
             {"now": now},
         )
-    return Visitor(without_temporal, sqlite_database, opened.json()["csrf"])
+    return Visitor(client_without_temporal, sqlite_database, opened.json()["csrf"])
 
 
 PLACES = {
@@ -134,11 +134,11 @@ async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor
         assert "/prove?next=" in page_html
 
 
-async def test_a_token_that_only_reads_gets_no_link(without_temporal):
+async def test_a_token_that_only_reads_gets_no_link(client_without_temporal):
     body = KEEPER | {"name": "bảng", "reads_only": True}
-    answer = await without_temporal.post(f"{API}/tokens", json=body)
-    reader = ApiClient(without_temporal, answer.json()["token"])
-    keeper = await sign_in_client(without_temporal, KEEPER["login"])
+    answer = await client_without_temporal.post(f"{API}/tokens", json=body)
+    reader = ApiClient(client_without_temporal, answer.json()["token"])
+    keeper = await sign_in_client(client_without_temporal, KEEPER["login"])
     await keeper.act("/people", NEW)
     path = f"/people/{NEW['login']}/link"
     assert (await keeper.ask(path)).status_code == 200
@@ -146,17 +146,17 @@ async def test_a_token_that_only_reads_gets_no_link(without_temporal):
 
 
 async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
-    without_temporal, sqlite_database, monkeypatch
+    client_without_temporal, sqlite_database, monkeypatch
 ):
-    before = await sign_in_client(without_temporal, KEEPER["login"])
-    opened = await without_temporal.post(f"{API}/session", json=KEEPER)
+    before = await sign_in_client(client_without_temporal, KEEPER["login"])
+    opened = await client_without_temporal.post(f"{API}/session", json=KEEPER)
     made = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)
     monkeypatch.setattr(webauthn, "verify_registration_response", lambda **_: made)
     typed = {"csrf": opened.json()["csrf"], "name": "Điện thoại", "credential": "{}"}
     for secret, status in (("", 422), ("đoán", 422), (PASSWORD, 303)):
-        await without_temporal.get("/account/keys/new")
-        answer = await without_temporal.post("/account/keys", data=typed | {"secret": secret})
+        await client_without_temporal.get("/account/keys/new")
+        answer = await client_without_temporal.post("/account/keys", data=typed | {"secret": secret})
         assert answer.status_code == status, answer.text
     assert sqlite_database.passkeys.has_passkey(KEEPER["login"])
     assert read_problem(await before.ask("/me")) == (401, "not_signed_in")
-    assert (await without_temporal.get(f"{API}/me")).status_code == 200
+    assert (await client_without_temporal.get(f"{API}/me")).status_code == 200

@@ -39,38 +39,40 @@ async def link(keeper: ApiClient) -> str:
     return (await keeper.read(f"{HERE}/link"))["address"]
 
 
-async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(without_temporal, admin, sqlite_database):
+async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
+    client_without_temporal, admin, sqlite_database
+):
     await admin.do_twice("/people", LAN, 201)
     assert read_problem(await admin.act("/people", LAN)) == (409, "login_taken")
-    assert (await token(without_temporal, "")).status_code == 401
+    assert (await token(client_without_temporal, "")).status_code == 401
 
     url = await link(admin)
-    assert await joins(without_temporal, url, "ngắn quá") == 422
-    assert await joins(without_temporal, url) == 303
+    assert await joins(client_without_temporal, url, "ngắn quá") == 422
+    assert await joins(client_without_temporal, url) == 303
     path = url[url.index("/join/") :]
     again = {"act": "join", "password": PASSWORD * 2, "again": PASSWORD * 2}
-    assert (await without_temporal.post(path, data=again)).status_code == 409, "a link works once"
+    assert (await client_without_temporal.post(path, data=again)).status_code == 409, "a link works once"
     assert read_problem(await admin.ask(f"{HERE}/link")) == (404, "unknown")
 
-    without_temporal.cookies.clear()
-    me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
+    client_without_temporal.cookies.clear()
+    me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
     (office,) = (await me.read("/me"))["appointments"]
     assert (office["role"], office["scope_id"]) == ("unit_officer", "ban-dan-toc")
     assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
-async def test_a_renewed_password_ends_the_old_one_and_every_session(without_temporal, admin):
+async def test_a_renewed_password_ends_the_old_one_and_every_session(client_without_temporal, admin):
     await admin.act("/people", LAN)
-    await joins(without_temporal, await link(admin))
-    without_temporal.cookies.clear()
-    me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
+    await joins(client_without_temporal, await link(admin))
+    client_without_temporal.cookies.clear()
+    me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
     await admin.do(f"{HERE}/access", WHY)
     assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
-    assert read_problem(await token(without_temporal, PASSWORD)) == (401, "sign_in_refused")
-    assert await joins(without_temporal, await link(admin), PASSWORD + " mới") == 303
+    assert read_problem(await token(client_without_temporal, PASSWORD)) == (401, "sign_in_refused")
+    assert await joins(client_without_temporal, await link(admin), PASSWORD + " mới") == 303
 
 
-async def test_offices_are_given_and_end_and_who_has_left_does_nothing(without_temporal, admin):
+async def test_offices_are_given_and_end_and_who_has_left_does_nothing(client_without_temporal, admin):
     await admin.act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
     await admin.do(f"{HERE}/offices", clerk)
@@ -83,9 +85,9 @@ async def test_offices_are_given_and_end_and_who_has_left_does_nothing(without_t
     await admin.do(f"{HERE}/relief", ended)
     assert read_problem(await admin.act(f"{HERE}/relief", ended)) == (409, "office_not_held")
 
-    await joins(without_temporal, await link(admin))
-    without_temporal.cookies.clear()
-    me = await sign_in_client(without_temporal, LAN["login"], PASSWORD)
+    await joins(client_without_temporal, await link(admin))
+    client_without_temporal.cookies.clear()
+    me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
     assert (await admin.act(f"{HERE}/dismissal", WHY)).json()["stage"] == "gone"
     assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
     assert read_problem(await admin.act(f"{HERE}/offices", clerk)) == (409, "wrong_stage")
@@ -144,44 +146,44 @@ READERS = ("so-noi-vu", "thu-ky", "uy-vien-01", "chu-tich", "pho-chu-tich", "van
 
 
 @pytest.mark.parametrize("login", ["ban-dan-toc", "truong-khoi", "y-kien-bao-hiem", *READERS])
-async def test_only_an_administrator_manages_accounts(without_temporal, admin, login):
+async def test_only_an_administrator_manages_accounts(client_without_temporal, admin, login):
     """The central bodies may see who holds which office, but not the link."""
     await admin.act("/people", LAN)
-    other = await sign_in_client(without_temporal, login)
+    other = await sign_in_client(client_without_temporal, login)
     assert (await other.ask("/people")).status_code == (200 if login in READERS else 404)
     assert read_problem(await other.ask(f"{HERE}/link")) == (404, "unknown")
     assert read_problem(await other.act("/people", LAN)) == (403, "not_authorised")
     assert read_problem(await other.act(f"{HERE}/access", WHY)) == (404, "unknown")
 
 
-async def test_one_changes_ones_own_password_with_the_present_one(without_temporal, unit):
+async def test_one_changes_ones_own_password_with_the_present_one(client_without_temporal, unit):
     wrong = {"password": "không phải", "new_password": PASSWORD}
     assert read_problem(await unit.act("/me/password", wrong)) == (401, "sign_in_refused")
     present = {"password": "suyton-demo", "new_password": "ban-dan-toc-2026"}
     assert read_problem(await unit.act("/me/password", present)) == (422, "password_known")
-    stolen = await sign_in_client(without_temporal, "ban-dan-toc")
+    stolen = await sign_in_client(client_without_temporal, "ban-dan-toc")
     await unit.do("/me/password", {**present, "new_password": PASSWORD}, 204)
     assert read_problem(await stolen.ask("/me")) == (401, "not_signed_in")
     assert (await unit.ask("/me")).status_code == 200, "whoever changes it goes on"
-    await sign_in_client(without_temporal, "ban-dan-toc", PASSWORD)  # the new one opens
+    await sign_in_client(client_without_temporal, "ban-dan-toc", PASSWORD)  # the new one opens
 
 
-async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit, office, admin, sqlite_database):
+async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit, standing_body, admin, sqlite_database):
     """Units, bloc, members, leaders and the leader's officer are all entered through the API."""
     communes = [f"Ủy ban nhân dân xã {name}" for name in ("Ba Bể", "Chợ Rã", "Nam Mẫu")]
     for name in communes:
         founded = {"name": name, "decision_number": "1654/NQ-UBTVQH15"}
-        await office.do("/units", founded, 201)
-        assert read_problem(await office.act("/units", founded)) == (409, "name_taken")
+        await standing_body.do("/units", founded, 201)
+        assert read_problem(await standing_body.act("/units", founded)) == (409, "name_taken")
     bloc = {"name": "Khối thi đua các xã"}
-    await office.do("/blocs", bloc, 201)
-    assert read_problem(await office.act("/blocs", bloc)) == (409, "name_taken")
+    await standing_body.do("/blocs", bloc, 201)
+    assert read_problem(await standing_body.act("/blocs", bloc)) == (409, "name_taken")
     ids = [slugify_name(name) for name in communes]
     leaders = {"leader_unit_id": ids[0], "deputy_unit_id": ids[1], "member_unit_ids": ids}
     path = "/blocs/khoi-thi-dua-cac-xa/years/2026/leaders"
     taken = {**leaders, "member_unit_ids": [*ids, "ban-dan-toc"]}
-    await office.do(path, leaders)
-    assert read_problem(await office.act(path.replace("2026", "2023"), taken)) == (409, "member_elsewhere")
+    await standing_body.do(path, leaders)
+    assert read_problem(await standing_body.act(path.replace("2026", "2023"), taken)) == (409, "member_elsewhere")
 
     assert (await admin.act("/people", {**LAN, "office": f"unit_officer/{ids[0]}"})).is_success
     lan = sqlite_database.accounts.get_actor(LAN["login"])
@@ -191,21 +193,21 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit,
 
 
 async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
-    without_temporal, sqlite_url, tmp_path, capsys
+    client_without_temporal, sqlite_url, tmp_path, capsys
 ):
     variables = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path)}
     assert run(["access", "nobody", "--reason", "Mất điện thoại"], variables) == 2
     assert run(["access", "quan-tri", "--reason", "Mất điện thoại"], variables) == 0
     code_ = capsys.readouterr().out.strip().rpartition("/")[2]
-    await joins(without_temporal, f"/join/{code_}")
+    await joins(client_without_temporal, f"/join/{code_}")
 
 
-async def test_a_name_that_nobody_can_read_is_refused(office, admin):
+async def test_a_name_that_nobody_can_read_is_refused(standing_body, admin):
     for name in (" ", "\u2028", "\u200b\ufeff", "\u202e"):
         answers = [
             await admin.act("/people/van-thu/name", {"name": name}),
-            await office.act("/blocs", {"name": name}),
-            await office.act("/units", {"name": name, "decision_number": "1"}),
+            await standing_body.act("/blocs", {"name": name}),
+            await standing_body.act("/units", {"name": name, "decision_number": "1"}),
         ]
         assert [read_problem(one) for one in answers] == [(422, "request_invalid")] * 3
     await admin.do("/people/van-thu/name", {"name": " Lan\u202e "})

@@ -16,65 +16,68 @@ UNIT = {"login": "ban-dan-toc", "password": PASSWORD}
 ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1)}
 
 
-async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(without_temporal):
+async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(client_without_temporal):
     credentials = {"login": "chu-tich", "password": PASSWORD}
-    opened = await without_temporal.post(f"{API}/session", json=credentials)
+    opened = await client_without_temporal.post(f"{API}/session", json=credentials)
     assert opened.status_code == 201
     assert "httponly" in opened.headers["set-cookie"].lower()
-    me = (await without_temporal.get(f"{API}/me")).json()
+    me = (await client_without_temporal.get(f"{API}/me")).json()
     assert me["account"]["login"] == "chu-tich"
     assert [one["role"] for one in me["appointments"]] == ["chairman"]
     headers = {"Idempotency-Key": make_unique_key()}
     url = f"{API}/assignments"
-    bare = await without_temporal.post(url, json=ASSIGNMENT, headers=headers)
+    bare = await client_without_temporal.post(url, json=ASSIGNMENT, headers=headers)
     assert read_problem(bare) == (403, "csrf_missing")
     wrong = headers | {"X-CSRF-Token": "guessed"}
-    assert read_problem(await without_temporal.post(url, json=ASSIGNMENT, headers=wrong)) == (403, "csrf_missing")
+    assert read_problem(await client_without_temporal.post(url, json=ASSIGNMENT, headers=wrong)) == (
+        403,
+        "csrf_missing",
+    )
     right = headers | {"X-CSRF-Token": opened.json()["csrf"]}
-    done = await without_temporal.post(url, json=ASSIGNMENT, headers=right)
+    done = await client_without_temporal.post(url, json=ASSIGNMENT, headers=right)
     assert done.status_code == 201, done.text
 
 
-async def test_signing_out_ends_the_session_in_the_records_too(without_temporal):
-    opened = await without_temporal.post(f"{API}/session", json=UNIT)
-    cookie = without_temporal.cookies["suyton_session"]
+async def test_signing_out_ends_the_session_in_the_records_too(client_without_temporal):
+    opened = await client_without_temporal.post(f"{API}/session", json=UNIT)
+    cookie = client_without_temporal.cookies["suyton_session"]
     headers = {"X-CSRF-Token": opened.json()["csrf"]}
-    assert (await without_temporal.delete(f"{API}/session", headers=headers)).status_code == 204
-    without_temporal.cookies.set("suyton_session", cookie)
-    assert read_problem(await without_temporal.get(f"{API}/me")) == (401, "not_signed_in")
+    assert (await client_without_temporal.delete(f"{API}/session", headers=headers)).status_code == 204
+    client_without_temporal.cookies.set("suyton_session", cookie)
+    assert read_problem(await client_without_temporal.get(f"{API}/me")) == (401, "not_signed_in")
 
 
 @pytest.mark.parametrize("login", ["BAN-DAN-TOC", " Ban-Dan-Toc "])
-async def test_a_login_opens_in_capitals_too(without_temporal, login):
-    opened = await without_temporal.post(f"{API}/session", json=UNIT | {"login": login})
+async def test_a_login_opens_in_capitals_too(client_without_temporal, login):
+    opened = await client_without_temporal.post(f"{API}/session", json=UNIT | {"login": login})
     assert opened.status_code == 201
 
 
-async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(without_temporal):
+async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(client_without_temporal):
     url = f"{API}/session"
-    wrong = await without_temporal.post(url, json=UNIT | {"password": "no"})
-    nobody = await without_temporal.post(url, json=UNIT | {"login": "nobody"})
+    wrong = await client_without_temporal.post(url, json=UNIT | {"password": "no"})
+    nobody = await client_without_temporal.post(url, json=UNIT | {"login": "nobody"})
     assert read_problem(wrong) == read_problem(nobody) == (401, "sign_in_refused")
     assert wrong.json() == nobody.json()
 
 
-async def test_a_token_admits_an_api_client_until_it_is_revoked(without_temporal):
-    unit = await sign_in_client(without_temporal, "ban-dan-toc")
+async def test_a_token_admits_an_api_client_until_it_is_revoked(client_without_temporal):
+    unit = await sign_in_client(client_without_temporal, "ban-dan-toc")
     known = await unit.read_list("/tokens")
     assert [one["name"] for one in known] == ["test"]
     assert "token" not in known[0]
     url = f"{API}/tokens/{known[0]['id']}"
-    given_back = await without_temporal.delete(url, headers=unit.headers)
+    given_back = await client_without_temporal.delete(url, headers=unit.headers)
     assert given_back.status_code == 204
     assert read_problem(await unit.ask("/me")) == (401, "not_signed_in")
 
 
-async def test_nobody_revokes_another_persons_token(without_temporal):
-    unit = await sign_in_client(without_temporal, "ban-dan-toc")
-    other = await sign_in_client(without_temporal, "so-y-te")
+async def test_nobody_revokes_another_persons_token(client_without_temporal):
+    unit = await sign_in_client(client_without_temporal, "ban-dan-toc")
+    other = await sign_in_client(client_without_temporal, "so-y-te")
     token_id = (await unit.read_list("/tokens"))[0]["id"]
     url = f"{API}/tokens/{token_id}"
-    answer = await without_temporal.delete(url, headers=other.headers)
+    answer = await client_without_temporal.delete(url, headers=other.headers)
     assert read_problem(answer) == (404, "unknown")
     assert (await unit.ask("/me")).status_code == 200
 
@@ -90,28 +93,28 @@ async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
     return Counter([answer.status_code for answer in await asyncio.gather(*tries)])
 
 
-async def test_after_some_wrong_passwords_even_the_right_one_must_wait(without_temporal):
-    assert await guessed(without_temporal, HEARD) == {401: HEARD}
-    answer = await without_temporal.post(f"{API}/session", json=UNIT)
+async def test_after_some_wrong_passwords_even_the_right_one_must_wait(client_without_temporal):
+    assert await guessed(client_without_temporal, HEARD) == {401: HEARD}
+    answer = await client_without_temporal.post(f"{API}/session", json=UNIT)
     assert read_problem(answer) == (429, "too_many_attempts")
     assert 0 < int(answer.headers["retry-after"]) <= 60
-    typed = await without_temporal.post("/sign-in", data=UNIT)
+    typed = await client_without_temporal.post("/sign-in", data=UNIT)
     assert typed.status_code == 429, "the pages' door rests with the API's"
     other = {"login": "so-y-te", "password": PASSWORD}
-    assert (await without_temporal.post(f"{API}/session", json=other)).status_code == 201
+    assert (await client_without_temporal.post(f"{API}/session", json=other)).status_code == 201
 
 
-async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(without_temporal):
-    assert await guessed(without_temporal, 60) == {401: HEARD, 429: 60 - HEARD}
+async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(client_without_temporal):
+    assert await guessed(client_without_temporal, 60) == {401: HEARD, 429: 60 - HEARD}
 
 
-async def test_right_passwords_are_not_counted(without_temporal):
+async def test_right_passwords_are_not_counted(client_without_temporal):
     credentials = UNIT | {"name": "test", "days": 1}
-    tries = (without_temporal.post(f"{API}/tokens", json=credentials) for _ in range(3 * HEARD))
+    tries = (client_without_temporal.post(f"{API}/tokens", json=credentials) for _ in range(3 * HEARD))
     assert {answer.status_code for answer in await asyncio.gather(*tries)} == {201}
 
 
-async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(without_temporal, monkeypatch):
+async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(client_without_temporal, monkeypatch):
     """Forty at once took every thread of the service, and 2.4 GB."""
     over, checked = threading.Event(), []
 
@@ -120,91 +123,91 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(withou
         assert over.wait(60)
 
     monkeypatch.setattr(Credentials, "authenticate_by_password", slowly)
-    many = [someone_at(f"198.51.100.{one}", without_temporal) for one in range(60)]
+    many = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(60)]
     tries = [asyncio.create_task(guessed(one)) for one in many]
     try:
         async with asyncio.timeout(30):
             while len(checked) < 2:  # noqa: ASYNC110 (a thread appends)
                 await asyncio.sleep(0.05)
-            assert (await without_temporal.get("/sign-in")).status_code == 200
+            assert (await client_without_temporal.get("/sign-in")).status_code == 200
         assert len(checked) == 2
     finally:
         over.set()
         await asyncio.gather(*tries)
 
 
-async def test_guessing_here_locks_nobody_out_elsewhere(without_temporal):
-    await guessed(without_temporal, HEARD)
-    elsewhere = someone_at("198.51.100.7", without_temporal)
+async def test_guessing_here_locks_nobody_out_elsewhere(client_without_temporal):
+    await guessed(client_without_temporal, HEARD)
+    elsewhere = someone_at("198.51.100.7", client_without_temporal)
     assert (await elsewhere.post("/sign-in", data=UNIT)).status_code == 303
 
 
-async def test_the_addresses_of_one_ipv6_subnet_guess_as_one(without_temporal):
-    neighbours = [someone_at(f"2001:db8::{one:x}", without_temporal) for one in range(HEARD + 1)]
+async def test_the_addresses_of_one_ipv6_subnet_guess_as_one(client_without_temporal):
+    neighbours = [someone_at(f"2001:db8::{one:x}", client_without_temporal) for one in range(HEARD + 1)]
     statuses = [await guessed(one) for one in neighbours]
     assert statuses == [{401: 1}] * HEARD + [{429: 1}]
 
 
-async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(without_temporal):
-    own = someone_at("203.0.113.1", without_temporal)
+async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(client_without_temporal):
+    own = someone_at("203.0.113.1", client_without_temporal)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
-    many = [someone_at(f"198.51.100.{one}", without_temporal) for one in range(12)]
+    many = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(12)]
     statuses = sum([await guessed(one, HEARD) for one in many], Counter[int]())
     assert statuses == {401: 40, 429: 12 * HEARD - 40}
-    unknown_browser = someone_at("203.0.113.1", without_temporal)
+    unknown_browser = someone_at("203.0.113.1", client_without_temporal)
     assert (await unknown_browser.post("/sign-in", data=UNIT)).status_code == 429
     own.cookies.delete("suyton_session")
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
     assert await guessed(own, HEARD + 1) == {401: HEARD, 429: 1}, "a stolen browser guesses as slowly"
 
 
-async def test_a_browser_is_known_for_its_own_account_alone(without_temporal):
-    assert (await without_temporal.post("/sign-in", data=UNIT)).status_code == 303
+async def test_a_browser_is_known_for_its_own_account_alone(client_without_temporal):
+    assert (await client_without_temporal.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
     for one in range(5):
-        far = someone_at(f"198.51.100.{one}", without_temporal)
+        far = someone_at(f"198.51.100.{one}", client_without_temporal)
         for _ in range(HEARD):
             assert (await far.post(f"{API}/session", json=chairman)).status_code == 401
-    assert (await without_temporal.post(f"{API}/session", json=chairman)).status_code == 429
+    assert (await client_without_temporal.post(f"{API}/session", json=chairman)).status_code == 429
 
 
-async def test_one_address_does_not_try_everybodys_password(without_temporal):
+async def test_one_address_does_not_try_everybodys_password(client_without_temporal):
     names = [{"login": f"nobody-{one}", "password": "no"} for one in range(41)]
-    answers = [await without_temporal.post(f"{API}/session", json=one) for one in names]
+    answers = [await client_without_temporal.post(f"{API}/session", json=one) for one in names]
     assert [one.status_code for one in answers] == [401] * 40 + [429]
 
 
-async def test_another_site_cannot_use_up_a_browsers_guesses(without_temporal):
+async def test_another_site_cannot_use_up_a_browsers_guesses(client_without_temporal):
     sent = {"sec-fetch-site": "cross-site"}
     for _ in range(HEARD + 1):
-        answer = await without_temporal.post("/sign-in", data=WRONG, headers=sent)
+        answer = await client_without_temporal.post("/sign-in", data=WRONG, headers=sent)
         assert answer.status_code == 401
-    assert (await without_temporal.post("/sign-in", data=UNIT)).status_code == 303
+    assert (await client_without_temporal.post("/sign-in", data=UNIT)).status_code == 303
 
 
-async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(without_temporal, caplog):
+async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(client_without_temporal, caplog):
     caplog.set_level("INFO")
-    await guessed(without_temporal)
-    await without_temporal.post("/sign-in", data={"login": "my-password", "password": "no"})
+    await guessed(client_without_temporal)
+    await client_without_temporal.post("/sign-in", data={"login": "my-password", "password": "no"})
     refused = [one for one in caplog.records if one.message == "sign_in.refused"]
     logged = [(vars(one)["account"], vars(one)["address"]) for one in refused]
     assert logged == [("ban-dan-toc", "127.0.0.1"), ("unknown", "127.0.0.1")]
     assert "my-password" not in caplog.text
 
 
-async def test_a_token_that_only_reads_does_no_act(without_temporal):
+async def test_a_token_that_only_reads_does_no_act(client_without_temporal):
     credentials = {"login": "van-thu", "password": PASSWORD, "name": "màn hình", "reads_only": True}
-    answer = await without_temporal.post(f"{API}/tokens", json=credentials)
-    reader = ApiClient(without_temporal, answer.json()["token"])
+    answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
+    reader = ApiClient(client_without_temporal, answer.json()["token"])
     assert (await reader.ask("/me")).status_code == 200
     assert read_problem(await reader.act("/movements", {})) == (403, "token_reads_only")
     (token,) = await reader.read_list("/tokens")
     assert token["used_at"], "its owner sees when it was last used"
 
 
-async def test_a_read_only_token_may_run_a_what_if_query(without_temporal):
+async def test_a_read_only_token_may_run_a_what_if_query(client_without_temporal):
     """The query is a POST because it is long, and changes nothing."""
     credentials = {"login": "so-y-te", "password": PASSWORD, "name": "t", "reads_only": True}
-    answer = await without_temporal.post(f"{API}/tokens", json=credentials)
-    reader = ApiClient(without_temporal, answer.json()["token"])
+    answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
+    reader = ApiClient(client_without_temporal, answer.json()["token"])
     assert read_problem(await reader.act("/what-if", {}))[0] == 422

@@ -25,23 +25,27 @@ async def offices(person: ApiClient) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_temporal, office, auditor, admin):
-    other = await sign_in_client(without_temporal, "so-y-te")
+async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
+    client_without_temporal, standing_body, auditor, admin
+):
+    other = await sign_in_client(client_without_temporal, "so-y-te")
     assert read_problem(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
-    await office.do("/people/so-noi-vu/absences", AWAY)
+    await standing_body.do("/people/so-noi-vu/absences", AWAY)
 
     launched = await other.do("/movements", MOVEMENT, 201)
     (entry,) = await auditor.read_list("/history", chain=launched["chain"])
     assert entry["entry"]["account_id"] == "so-y-te"
     assert entry["entry"]["facts"]["in_place_of"] == "so-noi-vu"
 
-    await office.do("/people/so-noi-vu/absences/end", {})
+    await standing_body.do("/people/so-noi-vu/absences/end", {})
     again = MOVEMENT | {"name": "Cải cách hành chính"}
     assert read_problem(await other.act("/movements", again)) == (403, "not_authorised")
 
 
-async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(without_temporal, auditor):
-    absent, other = [await sign_in_client(without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
+async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(
+    client_without_temporal, auditor
+):
+    absent, other = [await sign_in_client(client_without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
     await absent.do("/people/so-giao-duc/absences", AWAY)
     await other.do("/people/so-y-te/absences", AWAY | {"substitute": "ban-dan-toc"})
     await absent.do("/people/so-giao-duc/absences/end", {})
@@ -50,18 +54,18 @@ async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_
     assert [one["facts"].get("in_place_of") for one in entries if ":absence:" in one["tag"]] == [None, None]
 
 
-async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_temporal, admin):
+async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(client_without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await admin.act(f"/people/{alone}/absences", AWAY)
         assert read_problem(refused) == (409, "nothing_to_pass_on"), alone
     await admin.do("/people/van-thu/absences", AWAY)
-    other = await sign_in_client(without_temporal, "so-y-te")
+    other = await sign_in_client(client_without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
     assert any(lent.items() <= one.items() for one in await offices(other))
 
     handed_on = AWAY | {"substitute": "ban-dan-toc"}
     await other.do("/people/so-y-te/absences", handed_on)
-    third = await offices(await sign_in_client(without_temporal, "ban-dan-toc"))
+    third = await offices(await sign_in_client(client_without_temporal, "ban-dan-toc"))
     assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
 
     leaves = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
@@ -69,8 +73,8 @@ async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(withou
     assert "records_clerk" not in {one["role"] for one in await offices(other)}
 
 
-async def test_only_oneself_and_the_administrator_enter_an_absence(without_temporal, admin):
-    other_user = await sign_in_client(without_temporal, "ban-dan-toc")
+async def test_only_oneself_and_the_administrator_enter_an_absence(client_without_temporal, admin):
+    other_user = await sign_in_client(client_without_temporal, "ban-dan-toc")
     refused = await other_user.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
     assert read_problem(refused) == (404, "unknown"), "nobody learns who signs in by which name"
     for unfit in ("van-thu", "nobody"):
@@ -94,18 +98,20 @@ async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
     assert {one["role"] for one in await offices(admin)} == {"administrator"}
 
 
-async def test_nobody_names_the_administrator_as_their_substitute(office):
-    refused = await office.act("/people/so-noi-vu/absences", AWAY | {"substitute": "quan-tri"})
+async def test_nobody_names_the_administrator_as_their_substitute(standing_body):
+    refused = await standing_body.act("/people/so-noi-vu/absences", AWAY | {"substitute": "quan-tri"})
     assert read_problem(refused) == (422, "substitute_unfit")
 
 
-async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(without_temporal, admin, office):
+async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
+    client_without_temporal, admin, standing_body
+):
     await admin.do_twice("/people/so-noi-vu/absences", AWAY)
-    other = await sign_in_client(without_temporal, "so-y-te")
+    other = await sign_in_client(client_without_temporal, "so-y-te")
     assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
     for name in ("Chuyển đổi số", "Cải cách hành chính"):
         await other.do("/movements", MOVEMENT | {"name": name}, 201)
-    notices = [one["code"] for one in await office.read_list("/notices")]
+    notices = [one["code"] for one in await standing_body.read_list("/notices")]
     assert notices == ["acted_in_your_place", "substitute_named"]
 
 

@@ -21,13 +21,13 @@ pytestmark = pytest.mark.slow
 ASSIGNMENT_BODY = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(-1), "valid_to": format_days_ahead(30)}
 
 
-async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(without_temporal, sqlite_database):
+async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(client_without_temporal, sqlite_database):
     for login in ("pho-chu-tich", "so-noi-vu", "quan-tri", "ban-dan-toc"):
-        person = await sign_in_client(without_temporal, login)
+        person = await sign_in_client(client_without_temporal, login)
         assert read_problem(await person.act("/assignments", ASSIGNMENT_BODY)) == (403, "not_authorised"), login
         nobody = ASSIGNMENT_BODY | {"signer_id": "nobody"}
         assert read_problem(await person.act("/assignments", nobody)) == (403, "not_authorised"), login
-    chairman = await sign_in_client(without_temporal, "chu-tich")
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
     assert read_problem(await chairman.act("/assignments", nobody)) == (404, "unknown")
     neighbour = Province("cao-bang", "Cao Bằng", "snv-cb", "Sở Nội vụ Cao Bằng", "hd-cb")
     sqlite_database.organisation.save_province(neighbour)
@@ -41,20 +41,20 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(without_
     assert len(await chairman.read_list("/assignments")) == before + 1
     path = f"/assignments/{given['chain'].removeprefix('assignment:')}/revocation"
     why = {"reason": "Đi học dài hạn"}
-    other = await sign_in_client(without_temporal, "pho-chu-tich")
+    other = await sign_in_client(client_without_temporal, "pho-chu-tich")
     assert read_problem(await other.act(path, why)) == (403, "not_authorised")
     assert read_problem(await chairman.act(path, {"reason": " "})) == (422, "reason_missing")
     await chairman.do(path, why)
     assert read_problem(await chairman.act(path, why)) == (409, "wrong_stage")
 
 
-async def test_older_api_clients_end_an_assignment_without_a_reason(without_temporal):
-    chairman = await sign_in_client(without_temporal, "chu-tich")
+async def test_older_api_clients_end_an_assignment_without_a_reason(client_without_temporal):
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
     url = f"{API}/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}"
     headers = chairman.headers | {"Idempotency-Key": make_unique_key()}
-    ended = await without_temporal.delete(url, headers=headers)
+    ended = await client_without_temporal.delete(url, headers=headers)
     assert (ended.status_code, ended.json()["stage"]) == (200, "revoked")
-    assert (await without_temporal.delete(url, headers=headers)).json() == ended.json()
+    assert (await client_without_temporal.delete(url, headers=headers)).json() == ended.json()
 
 
 async def paper_of(clerk, days, content="phân công"):
@@ -76,16 +76,16 @@ def revoke_earlier(database, id_, days):
 
 
 @pytest.fixture
-async def clerk(without_temporal):
-    return await sign_in_client(without_temporal, "van-thu")
+async def clerk(client_without_temporal):
+    return await sign_in_client(client_without_temporal, "van-thu")
 
 
-async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_temporal, clerk):
+async def test_the_office_enters_what_the_chairman_has_signed_on_paper(client_without_temporal, clerk):
     paper = await paper_of(clerk, -41)
     past = {"valid_from": format_days_ahead(-40), "valid_to": format_days_ahead(-10)}
     body = ASSIGNMENT_BODY | past | {"paper": paper}
     for login in ("pho-chu-tich", "quan-tri", "ban-dan-toc"):
-        person = await sign_in_client(without_temporal, login)
+        person = await sign_in_client(client_without_temporal, login)
         own = body | {"paper": await paper_of(person, -41)}
         assert read_problem(await person.act("/assignments", own)) == (403, "not_authorised"), login
     ahead = body | {"paper": paper | {"decided_on": format_days_ahead(3)[:10]}}
@@ -94,7 +94,7 @@ async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_t
     id_ = await clerk.open_case("/assignments", ASSIGNMENT_BODY | {"paper": paper})
     entered = await find(clerk, id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
-    standing = await sign_in_client(without_temporal, "so-noi-vu")
+    standing = await sign_in_client(client_without_temporal, "so-noi-vu")
     await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
 
 
@@ -115,30 +115,30 @@ async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_th
     assert await clerk.read_list("/assignments") == before
 
 
-async def test_an_entry_starts_on_the_day_of_its_paper_by_default(without_temporal, clerk):
+async def test_an_entry_starts_on_the_day_of_its_paper_by_default(client_without_temporal, clerk):
     paper, signer = await paper_of(clerk, -30), {"signer_id": "pho-chu-tich"}
     receipt = await clerk.do_twice("/assignments", signer | {"paper": paper}, 201)
     entered = await find(clerk, receipt["chain"].removeprefix("assignment:"))
     start = datetime.fromisoformat(f"{paper['decided_on']}T00:00+07:00")
     assert datetime.fromisoformat(entered["valid_from"]) == start
-    chairman = await sign_in_client(without_temporal, "chu-tich")
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
     before = datetime.now(UTC)
     receipt = await chairman.do_twice("/assignments", signer, 201)
     given = await find(chairman, receipt["chain"].removeprefix("assignment:"))
     assert datetime.fromisoformat(given["valid_from"]) >= before
 
 
-async def test_the_offices_form_starts_on_the_day_of_the_paper_too(without_temporal, sqlite_database):
-    form = (await open_as(without_temporal, "van-thu", "/assignments")).form("assign")
+async def test_the_offices_form_starts_on_the_day_of_the_paper_too(client_without_temporal, sqlite_database):
+    form = (await open_as(client_without_temporal, "van-thu", "/assignments")).form("assign")
     day = datetime.now(HANOI).date() - timedelta(days=30)
     typed = {"signer": "bac-kan/pho-chu-tich", "number": "15/QĐ-UBND", "decided_on": str(day)}
     sent = {**form.untouched, **typed}
-    assert (await without_temporal.post(form.action, data=sent)).status_code == 422
+    assert (await client_without_temporal.post(form.action, data=sent)).status_code == 422
     scan = [("paper:assignment_scan", ("a.jpg", photo(colour=one))) for one in ("white", "grey")]
-    assert (await without_temporal.post(form.action, data=sent, files=scan)).status_code == 303
+    assert (await client_without_temporal.post(form.action, data=sent, files=scan)).status_code == 303
     (entered,) = [one for one in sqlite_database.accounts.list_signing_assignments("bac-kan") if one.paper]
     assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
-    stored = await without_temporal.get(f"{API}/documents/{entered.paper.scan.sha256}")
+    stored = await client_without_temporal.get(f"{API}/documents/{entered.paper.scan.sha256}")
     assert len(PdfDocument(stored.content)) == 2
 
 
@@ -185,34 +185,34 @@ async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
     assert datetime.fromisoformat(entered["valid_to"]) == datetime.fromisoformat(body["valid_to"])
 
 
-async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(without_temporal, clerk):
+async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(client_without_temporal, clerk):
     given = await clerk.do_twice("/assignments", ASSIGNMENT_BODY | {"paper": await paper_of(clerk, -5)}, 201)
     id_ = given["chain"].removeprefix("assignment:")
     await clerk.do_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
     both = ["assignment_ended", "assignment_entered"]
     for login, codes in (("chu-tich", both), ("pho-chu-tich", both), ("ban-dan-toc", [])):
-        notices = await (await sign_in_client(without_temporal, login)).read_list("/notices")
+        notices = await (await sign_in_client(client_without_temporal, login)).read_list("/notices")
         assert [one["code"] for one in notices if one["subject"] == given["chain"]] == codes
-    page = await open_as(without_temporal, "chu-tich", "/notices")
+    page = await open_as(client_without_temporal, "chu-tich", "/notices")
     assert "Vi Thị Hoài An được phân công ký thay" in page.text
     assert f"/assignments#{id_}" in page.links
 
 
-async def test_the_chairman_voids_a_false_entry_whose_period_is_over(without_temporal, clerk):
+async def test_the_chairman_voids_a_false_entry_whose_period_is_over(client_without_temporal, clerk):
     body = {"signer_id": "pho-chu-tich", "valid_to": format_days_ahead(-1), "paper": await paper_of(clerk, -5)}
     id_ = await clerk.open_case("/assignments", body)
-    page = await open_as(without_temporal, "chu-tich", "/assignments")
+    page = await open_as(client_without_temporal, "chu-tich", "/assignments")
     (form,) = [one for one in page.forms if id_ in one.action]
-    voided = await send(without_temporal, form, {"reason": "Tôi không ký", "from_start": "yes"})
+    voided = await send(client_without_temporal, form, {"reason": "Tôi không ký", "from_start": "yes"})
     assert voided.status_code == 303
-    without_temporal.cookies.clear()
+    client_without_temporal.cookies.clear()
     entered = await find(clerk, id_)
     assert entered["valid_to"] == entered["valid_from"]
     assert read_problem(await clerk.act("/assignments", body)) == (409, "assignment_revoked")
 
 
-async def test_what_the_chairman_gave_himself_is_not_voided(without_temporal):
-    chairman = await sign_in_client(without_temporal, "chu-tich")
+async def test_what_the_chairman_gave_himself_is_not_voided(client_without_temporal):
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
     path = f"/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}/revocation"
     voiding = {"reason": "Nhầm", "from_start": True}
     assert read_problem(await chairman.act(path, voiding)) == (409, "assignment_not_entered")

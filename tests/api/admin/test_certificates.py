@@ -22,27 +22,27 @@ def _pem(issued: Issued) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()
 
 
-async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(without_temporal, sqlite_database):
+async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(client_without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
-    keeper = await sign_in_client(without_temporal, "quan-tri")
+    keeper = await sign_in_client(client_without_temporal, "quan-tri")
     for holder in ("cb-moi-viec", "seal:cao-bang"):
         body = {"holder": holder, "certificate": _pem(issued)}
         assert read_problem(await keeper.act("/certificates", body)) == (404, "unknown"), holder
         assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
 
 
-async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(without_temporal):
+async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(client_without_temporal):
     issued = Authority.root("CA thử nghiệm").issue("Người ký mới")
     body = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
     ending = f"/certificates/{issued.fingerprint}/end"
     for login in ("pho-chu-tich", "so-noi-vu", "chu-tich", "ban-dan-toc"):
-        person = await sign_in_client(without_temporal, login)
+        person = await sign_in_client(client_without_temporal, login)
         assert read_problem(await person.act("/certificates", body)) == (403, "not_authorised"), login
         nobody = body | {"holder": "nobody"}
         assert read_problem(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
         assert await person.read_list("/certificates") == []
-    keeper = await sign_in_client(without_temporal, "quan-tri")
+    keeper = await sign_in_client(client_without_temporal, "quan-tri")
     assert read_problem(await keeper.act("/certificates", body | {"holder": "nobody"}))[0] == 404
     unread = body | {"certificate": "-----BEGIN CERTIFICATE-----"}
     assert read_problem(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
@@ -55,7 +55,7 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(wit
     assert issued.fingerprint in {one["certificate"]["fingerprint"] for one in listed}
 
     why = {"reason": "Mất thiết bị"}
-    signer = await sign_in_client(without_temporal, "pho-chu-tich")
+    signer = await sign_in_client(client_without_temporal, "pho-chu-tich")
     assert read_problem(await signer.act(ending, why)) == (403, "not_authorised")
     assert read_problem(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
     await keeper.do(ending, why)
@@ -112,16 +112,16 @@ async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(adm
 
 
 @pytest.fixture
-def refresher(without_temporal):
+def refresher(client_without_temporal):
     """The application's own background task, which this test client does not start."""
-    running = without_temporal._transport.app.state.container.background_tasks
+    running = client_without_temporal._transport.app.state.container.background_tasks
     return next(one for one in running if isinstance(one, RevocationRefresher))
 
 
-async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, office, refresher):
+async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, standing_body, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
-    assert read_problem(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
-    assert (await office.ask(status)).status_code == 404
+    assert read_problem(await standing_body.act(switch, {"is_fetching": True})) == (403, "not_authorised")
+    assert (await standing_body.ask(status)).status_code == 404
     with online_authority() as online:
         issued = online.issue("Người ký mới")
         await enter(admin, online.authority.own.der)
@@ -140,7 +140,7 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
         revoked = online.issue("Người đã nghỉ")
         online.authority.revoke(revoked, VALID_FROM)
         body = {"holder": "chu-tich", "certificate": _pem(revoked)}
-        assert read_problem(await office.act("/certificates", body)) == (403, "not_authorised")
+        assert read_problem(await standing_body.act("/certificates", body)) == (403, "not_authorised")
         assert len(online.asked) == 2
         assert read_problem(await admin.act("/certificates", body)) == (409, "certificate_revoked")
 

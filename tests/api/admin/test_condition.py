@@ -196,12 +196,12 @@ async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_p
 
 
 @pytest.mark.parametrize("status", [RPCStatusCode.UNAUTHENTICATED, RPCStatusCode.PERMISSION_DENIED])
-async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(without_temporal, monkeypatch, status):
+async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(client_without_temporal, monkeypatch, status):
     rejected = AsyncMock(side_effect=RPCError("Request unauthorized.", status, b""))
     monkeypatch.setattr("temporalio.service._BridgeServiceClient._rpc_call", rejected)
-    answer = await without_temporal.get("/health/ready", headers={"Accept-Language": "en"})
+    answer = await client_without_temporal.get("/health/ready", headers={"Accept-Language": "en"})
     assert "SUYTON_TEMPORAL_API_KEY" in troubles(answer)["engine_away"]
-    leader = await sign_in_client(without_temporal, "pho-khoi")
+    leader = await sign_in_client(client_without_temporal, "pho-khoi")
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
     assert read_problem(await leader.act("/rounds", opening)) == (503, "engine_away")
 

@@ -39,13 +39,13 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 
 
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
-    without_temporal, unit, admin, sqlite_database, tmp_path
+    client_without_temporal, unit, admin, sqlite_database, tmp_path
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2025), ENDED)
     ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
-    clerk = await sign_in_client(without_temporal, "van-thu")
+    clerk = await sign_in_client(client_without_temporal, "van-thu")
 
     awaited = await clerk.read_list(ARCHIVE, year=2025)
     assert [one["chain"] for one in awaited] == [decision.chain, case.chain]

@@ -43,8 +43,8 @@ async def save_award(browser, url, typed):
     assert (await browser.post(review.action, data=review.untouched)).status_code == 303
 
 
-async def test_an_award_is_created_and_changed_on_the_rules_page(without_temporal):
-    browser = without_temporal
+async def test_an_award_is_created_and_changed_on_the_rules_page(client_without_temporal):
+    browser = client_without_temporal
     refused = await send_award_form(browser, "/rules/own-award", TYPED | {"prize_multiple": "2"})
     assert "Hãy chỉ nhập một mức" in refused.words
     await save_award(browser, "/rules/own-award", TYPED)
@@ -59,16 +59,16 @@ async def test_an_award_is_created_and_changed_on_the_rules_page(without_tempora
     assert (await browser.get("/rules/own-award")).status_code == 404
 
 
-async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, without_temporal):
+async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, client_without_temporal):
     async def read_medal_page():
-        return (await open_as(without_temporal, "so-y-te", "/rules/2026-10")).words
+        return (await open_as(client_without_temporal, "so-y-te", "/rules/2026-10")).words
 
     naming = {"rule": "given_name", "award_id": "commemorative_medal"}
     other = await admin.act(RULES, naming | SOURCE | {"award_id": "advanced_worker", "value": ["X"]})
     assert read_problem(other)[1] == "award_unknown"
     await admin.do(RULES, naming | SOURCE | {"value": ["Kỷ niệm chương Vì Ba Bể", "Medal for Ba Bể"]})
     assert "Vì Ba Bể" in await read_medal_page()
-    await (await sign_in_client(without_temporal, "quan-tri")).do(f"{RULES}/end", naming)
+    await (await sign_in_client(client_without_temporal, "quan-tri")).do(f"{RULES}/end", naming)
     assert "Vì Ba Bể" not in await read_medal_page()
 
 

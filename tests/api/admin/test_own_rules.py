@@ -63,21 +63,21 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(a
 
 
 @pytest.mark.parametrize("role", sorted({*HELD} - {Role.ADMINISTRATOR}))
-async def test_no_other_role_sets_rules_and_each_may_read_them(without_temporal, sqlite_database, role):
-    someone = await sign_in_client(without_temporal, HELD[role])
+async def test_no_other_role_sets_rules_and_each_may_read_them(client_without_temporal, sqlite_database, role):
+    someone = await sign_in_client(client_without_temporal, HELD[role])
     for path, body in ACTS.items():
         assert read_problem(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
     assert (await someone.read(f"{HERE}/rules"))["edition"] == 0
     assert not sqlite_database.records.list_chain_entries("province:bac-kan")
 
 
-async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(without_temporal, sqlite_database):
+async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(client_without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=CAO_BANG)
-    neighbour = await sign_in_client(without_temporal, "cb-moi-viec")
+    neighbour = await sign_in_client(client_without_temporal, "cb-moi-viec")
     assert read_problem(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
     await neighbour.do("/provinces/cao-bang/rules", QUORUM)
 
-    unit_here, year = await sign_in_client(without_temporal, "ban-dan-toc"), datetime.now(UTC).year
+    unit_here, year = await sign_in_client(client_without_temporal, "ban-dan-toc"), datetime.now(UTC).year
     assert (await unit_here.read(f"{HERE}/rules"))["edition"] == 0
     assert (await neighbour.read("/provinces/cao-bang/rules"))["edition"] == 1
     # A province's own rules add a suffix to the id of the pack.

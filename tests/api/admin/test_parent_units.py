@@ -50,9 +50,9 @@ def test_a_parent_has_no_vote_for_a_unit_under_it():
         get_voter_for_actor(replace(ballot, roll=ballot.roll[:1]), build_officer(), NOW)
 
 
-async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(without_temporal):
-    admin = await sign_in_client(without_temporal, "quan-tri")
-    parent = await sign_in_client(without_temporal, "so-y-te")
+async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(client_without_temporal):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
+    parent = await sign_in_client(client_without_temporal, "so-y-te")
     url, under = "/units/ban-dan-toc/parent", {"parent_id": "so-y-te"}
     fact = "/subjects/ban-dan-toc/facts", {"kind": "rating", "content": {"year": 2022, "level": "good"}}
     assert read_problem(await parent.act(url, under)) == (403, "not_authorised")
@@ -65,8 +65,8 @@ async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(without_tempo
     assert (await parent.act(*fact)).status_code == 404
 
 
-async def test_the_list_of_units_sets_parents(without_temporal):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_the_list_of_units_sets_parents(client_without_temporal):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
 
     def build_body(*rows):
         return {"pasted": "\n".join(("Tên đơn vị\tĐơn vị cấp trên", *rows))}
@@ -81,14 +81,14 @@ async def test_the_list_of_units_sets_parents(without_temporal):
 
 
 async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_its_own_in_its_own_name(
-    without_temporal, sqlite_database
+    client_without_temporal, sqlite_database
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_ = there.round("vhxh", 2023, "truong-khoi")
     case = there.proposed(round_, "ban-dan-toc", FLAG)
-    admin = await sign_in_client(without_temporal, "quan-tri")
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
-    parent = await sign_in_client(without_temporal, "so-y-te")
+    parent = await sign_in_client(client_without_temporal, "so-y-te")
     proposal = {"unit_id": "ban-dan-toc", "award_id": MERIT, "dossier": await parent.dossier()}
     acts = {
         f"/rounds/{round_.id}/self-scores": {"unit_id": "ban-dan-toc", "score": "10"},
@@ -107,8 +107,8 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
     assert (await parent.act("/nominations", typed | {"birth": "1991"})).status_code != 403
 
 
-async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(without_temporal, sqlite_database):
-    office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(without_temporal, "quan-tri")
+async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(client_without_temporal, sqlite_database):
+    office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(client_without_temporal, "quan-tri")
     await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
     office.now = datetime.now(UTC)
     office.done(office.propose("an", unit_id="ban-dan-toc"), Withdraw(office.actor("so-y-te"), "Rút"))

@@ -105,8 +105,8 @@ async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_databas
 @pytest.mark.parametrize(
     "login", ["so-noi-vu", "thu-ky", "chu-tich", "pho-chu-tich", "kiem-toan", "so-y-te", "van-thu"]
 )
-async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(without_temporal, login):
-    other = await sign_in_client(without_temporal, login)
+async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(client_without_temporal, login):
+    other = await sign_in_client(client_without_temporal, login)
     for path, body in ACTS.items():
         answer = await other.act(path, body)
         if (login, path) == ("van-thu", NUMBERS):

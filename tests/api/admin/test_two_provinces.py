@@ -16,20 +16,20 @@ NEIGHBOUR = "cb-moi-viec"
 
 
 @pytest.fixture
-async def admin(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> ApiClient:
+async def admin(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> ApiClient:
     province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
-    return await sign_in_client(without_temporal, "quan-tri")
+    return await sign_in_client(client_without_temporal, "quan-tri")
 
 
 async def test_central_bodies_read_the_appointments_of_their_own_province_only(
-    without_temporal, admin, sqlite_database
+    client_without_temporal, admin, sqlite_database
 ):
     await admin.do("/people", NEW, 201)
     seated = {"founding_decision": "12/QĐ-UBND", "chair": "uy-vien-03"}
     await admin.do("/provinces/bac-kan/council", seated)
 
     async def told(login: str) -> set[str]:
-        reader = await sign_in_client(without_temporal, login)
+        reader = await sign_in_client(client_without_temporal, login)
         lines = [
             line["entry"]["chain"]
             for entity_type in ("account", "province")
@@ -51,8 +51,8 @@ async def test_central_bodies_read_the_appointments_of_their_own_province_only(
     assert (await found("kiem-toan"), await found(NEIGHBOUR)) == (True, False)
 
 
-async def test_each_province_has_its_own_names_of_units_and_blocs(without_temporal, admin, sqlite_database):
-    neighbour = await sign_in_client(without_temporal, NEIGHBOUR)
+async def test_each_province_has_its_own_names_of_units_and_blocs(client_without_temporal, admin, sqlite_database):
+    neighbour = await sign_in_client(client_without_temporal, NEIGHBOUR)
     unit = {"name": "Sở Y tế", "short_name": "SYT", "decision_number": "1/QĐ"}
     ours = (one for one in sqlite_database.records.list_blocs() if one.province_id == "bac-kan")
     bloc = {"name": next(ours).name}

@@ -24,8 +24,10 @@ async def issued(office: ApiClient) -> dict[str, Any]:
     return next(one for one in grants if not one["recipients"][0]["name"])
 
 
-async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(played, caller):
-    office = await sign_in_client(caller, "so-noi-vu")
+async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(
+    service_after_story, anonymous_client
+):
+    office = await sign_in_client(anonymous_client, "so-noi-vu")
     decision = await issued(office)
     named = decision["recipients"][0]["nomination_id"]
     by = {"title": "Về việc cũ", "reason": "Kết luận 12", "signer_id": "chu-tich"}
@@ -33,7 +35,7 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     cancels = by | {"nomination_ids": [named], "ground": "later_finding"}
     here = f"/decisions/{decision['id']}"
     for login in (*STRANGERS, "pho-chu-tich", "chu-tich"):
-        person = await sign_in_client(caller, login)
+        person = await sign_in_client(anonymous_client, login)
         assert read_problem(await person.act(f"{here}/corrections", corrects)) == (403, "not_authorised")
         sees = (await person.ask(f"/nominations/{named}")).is_success
         refusal = (403, "not_authorised") if sees else (404, "unknown")
@@ -46,8 +48,8 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     assert read_problem(await office.act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
 
 
-async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(played, caller):
-    office = await sign_in_client(caller, "so-noi-vu")
+async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(service_after_story, anonymous_client):
+    office = await sign_in_client(anonymous_client, "so-noi-vu")
     decision = await issued(office)
     named = decision["recipients"][0]["nomination_id"]
     body = MISPRINT | {"signer_id": "pho-chu-tich", "names": {named: "Tên đúng"}}
@@ -59,30 +61,34 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(pl
     to_chairman = {"signer_id": "chu-tich", "reason": "Đi công tác"}
     for path, act, other in (("strikes", leave_out, "so-noi-vu"), ("reassignment", to_chairman, "pho-chu-tich")):
         for login in (*STRANGERS, other):
-            person = await sign_in_client(caller, login)
+            person = await sign_in_client(anonymous_client, login)
             sees = (await person.ask(here)).is_success
             refusal = (403, "not_authorised") if sees else (404, "unknown")
             assert read_problem(await person.act(f"{here}/{path}", act)) == refusal, login
-    vice = await sign_in_client(caller, "pho-chu-tich")
+    vice = await sign_in_client(anonymous_client, "pho-chu-tich")
     assert read_problem(await vice.act(f"{here}/strikes", leave_out)) == (409, "last_recipient")
     await office.do(f"{here}/reassignment", to_chairman)
     assert read_problem(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
-    chairman = await sign_in_client(caller, "chu-tich")
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
     await chairman.do(f"{here}/sending-back", {"reason": "Không cần"})
     assert (await office.read(f"/nominations/{named}"))["stage"] == "awarded"
 
 
 async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in_its_own_way(
-    played, caller, monkeypatch
+    service_after_story, anonymous_client, monkeypatch
 ):
-    office = await sign_in_client(caller, "so-noi-vu")
+    office = await sign_in_client(anonymous_client, "so-noi-vu")
     decision = await issued(office)
     names = {decision["recipients"][0]["nomination_id"]: "Tên in đúng"}
     body = MISPRINT | {"signer_id": "chu-tich", "names": names}
     draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
-    records = played.database.records
+    records = service_after_story.database.records
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
-        person, path, key = await sign_in_client(caller, login), f"/decisions/{draft}/{act}", make_unique_key()
+        person, path, key = (
+            await sign_in_client(anonymous_client, login),
+            f"/decisions/{draft}/{act}",
+            make_unique_key(),
+        )
         before = records.get_decision(draft)
         receipt = await person.do(path, {"secret": SECRET}, key=key)
         with monkeypatch.context() as patch:
@@ -98,8 +104,11 @@ def _stale_then_current(early: Iterator[bool], before: object, query: Callable[.
     return before if next(early, False) else query(*args)
 
 
-async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(played, caller):
-    office, clerk = await sign_in_client(caller, "so-noi-vu"), await sign_in_client(caller, "van-thu")
+async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(service_after_story, anonymous_client):
+    office, clerk = (
+        await sign_in_client(anonymous_client, "so-noi-vu"),
+        await sign_in_client(anonymous_client, "van-thu"),
+    )
     decision = await issued(office)
     corrections = {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}}
     body = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}
@@ -118,8 +127,8 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(play
     await clerk.do_twice(f"{here}/paper-original", entry)
     right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
     await clerk.do(f"{here}/paper-original/correction", right)
-    stored = played.database.records.get_decision(draft)
-    verification = (await caller.get(f"/api/v1/verify/{stored.code}")).json()
+    stored = service_after_story.database.records.get_decision(draft)
+    verification = (await anonymous_client.get(f"/api/v1/verify/{stored.code}")).json()
     assert (verification["number"], verification["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])
     assert verification["is_on_paper"] is True
     digital = await clerk.act(f"/decisions/{decision['id']}/paper-original/correction", right)

@@ -37,8 +37,8 @@ async def send_in_bulk(caller, login, act, case, typed):
     return (await open_page(caller, sent.headers["location"])).text
 
 
-async def test_a_units_decision_may_precede_its_nomination_but_not_the_achievement(caller):
-    unit = await sign_in_client(caller, UNIT)
+async def test_a_units_decision_may_precede_its_nomination_but_not_the_achievement(anonymous_client):
+    unit = await sign_in_client(anonymous_client, UNIT)
     case = await propose_worker(unit, "Lường Văn Ánh", achieved_from=f"{LAST_YEAR}-03-01")
     path, number = f"/nominations/{case}/unit-decision", {"number": "12/QĐ-SKHCN"}
     for day, refusal in (
@@ -50,20 +50,20 @@ async def test_a_units_decision_may_precede_its_nomination_but_not_the_achieveme
     await unit.do_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
 
 
-async def test_a_units_decision_for_many_has_the_same_check(caller, service):
-    case = await propose_worker(await sign_in_client(caller, UNIT), "Mã Thị Bích")
+async def test_a_units_decision_for_many_has_the_same_check(anonymous_client, service):
+    case = await propose_worker(await sign_in_client(anonymous_client, UNIT), "Mã Thị Bích")
     typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
-    page = await send_in_bulk(caller, UNIT, "record_unit_decision", case, typed)
+    page = await send_in_bulk(anonymous_client, UNIT, "record_unit_decision", case, typed)
     assert f"Ngày 20/12/{LAST_YEAR - 1} ở trước năm xét khen thưởng {LAST_YEAR}" in page
     assert service.database.records.get_nomination(case).stage == "awaiting_unit_decision"
 
 
-async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_letter(caller, service):
+async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_letter(anonymous_client, service):
     draft = {"title": "Trình Thủ tướng", "signer_id": "chu-tich"}
     award_id = "prime_minister_certificate_of_merit"
-    forwarded = await create_nomination_at(caller, "forwarded", UNIT, award_id=award_id, draft=draft)
+    forwarded = await create_nomination_at(anonymous_client, "forwarded", UNIT, award_id=award_id, draft=draft)
     case, letter = forwarded["id"], forwarded["decision_id"]
-    office = await sign_in_client(caller, "so-noi-vu")
+    office = await sign_in_client(anonymous_client, "so-noi-vu")
 
     dated = service.database.records.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"
@@ -73,5 +73,5 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     await office.do_twice(path, answer)
     assert read_problem(await office.act(path, early)) == (422, "day_before_forwarding")
     typed = early | {"granted": "yes"}
-    page = await send_in_bulk(caller, "so-noi-vu", "record_higher_decision", case, typed)
+    page = await send_in_bulk(anonymous_client, "so-noi-vu", "record_higher_decision", case, typed)
     assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

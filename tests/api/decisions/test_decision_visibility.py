@@ -31,7 +31,7 @@ OUTSIDER = samples.build_officer("ban-dan-toc")
 
 
 @pytest.fixture
-def database(without_temporal, sqlite_database):
+def database(client_without_temporal, sqlite_database):
     """Two names are struck. The paper is entered on the first day, annulled and entered again on
     the second, and gets another scan on the third. A second annulment is pending."""
     repository = sqlite_database.cases
@@ -67,11 +67,11 @@ def database(without_temporal, sqlite_database):
 
 
 @pytest.mark.usefixtures("database")
-async def test_no_view_shows_struck_names_or_internal_reasons(without_temporal):
+async def test_no_view_shows_struck_names_or_internal_reasons(client_without_temporal):
     responses = {}
     for login in ("ban-dan-toc", "kiem-toan"):
-        reader = await sign_in_client(without_temporal, login)
-        await sign_in(without_temporal, login)
+        reader = await sign_in_client(client_without_temporal, login)
+        await sign_in(client_without_temporal, login)
         answers = [await reader.ask(one) for one in ("/decisions", "/decisions/d-1", "/history", "/events")]
         for path in (
             "/decisions/d-1/recipients",
@@ -80,12 +80,12 @@ async def test_no_view_shows_struck_names_or_internal_reasons(without_temporal):
             "/history?unit_id=ban-dan-toc",
             "/history.csv?unit_id=ban-dan-toc",
         ):
-            answers.append(await without_temporal.get(path))
+            answers.append(await client_without_temporal.get(path))
         assert [one.url for one in answers if not one.is_success] == []
         responses[login] = {str(one.url): one.text for one in answers}
         case_file = await reader.ask("/decisions/d-1/case-file")
         assert (case_file.status_code == 404) is (login == "ban-dan-toc")
-        without_temporal.cookies.clear()
+        client_without_temporal.cookies.clear()
     leaks = [url for url, text in responses["ban-dan-toc"].items() if "SECRET" in text or "Bí Mật" in text]
     assert leaks == []
     assert all(secret in "".join(responses["kiem-toan"].values()) for secret in SECRETS)

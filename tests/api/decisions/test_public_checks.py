@@ -13,7 +13,9 @@ from tests.api.callers import API, read_problem
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
 
-async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry_later(without_temporal, monkeypatch):
+async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry_later(
+    client_without_temporal, monkeypatch
+):
     over, examined = threading.Event(), threading.Semaphore(0)
 
     def slowly(_: SandboxedExaminer, file: Path) -> Examination:
@@ -22,7 +24,7 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry
         return Examination("", readable=False)
 
     monkeypatch.setattr(SandboxedExaminer, "examine_signatures", slowly)
-    senders = [someone_at(f"198.51.100.{one}", without_temporal) for one in range(50)]
+    senders = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(50)]
     sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
     try:
         for _ in range(MAX_CONCURRENT):
@@ -36,12 +38,12 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry
                 refused += 1
                 if refused == len(sent) - MAX_CONCURRENT:
                     break
-        page = await without_temporal.post("/verify", files=FILE)
+        page = await client_without_temporal.post("/verify", files=FILE)
         assert page.status_code == 503
         assert int(page.headers["retry-after"]) > 0
-        assert (await without_temporal.get("/sign-in")).status_code == 200
+        assert (await client_without_temporal.get("/sign-in")).status_code == 200
     finally:
         over.set()
     answers = [(await one).status_code for one in sent]
     assert sorted(answers) == [200] * MAX_CONCURRENT + [503] * (50 - MAX_CONCURRENT)
-    assert (await without_temporal.post("/verify", files=FILE)).status_code == 200
+    assert (await client_without_temporal.post("/verify", files=FILE)).status_code == 200

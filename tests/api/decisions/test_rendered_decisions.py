@@ -150,20 +150,20 @@ def issued_merit(played: Service) -> Decision:
 
 
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
-async def test_only_who_prints_them_gets_certificates_over_http(played, caller, kind):
-    merit = issued_merit(played)
+async def test_only_who_prints_them_gets_certificates_over_http(service_after_story, anonymous_client, kind):
+    merit = issued_merit(service_after_story)
     path = f"/decisions/{merit.id}/drawn/{kind}"
     for login in ("so-noi-vu", "van-thu", merit.signer_id):
-        answer = await (await sign_in_client(caller, login)).ask(path)
+        answer = await (await sign_in_client(anonymous_client, login)).ask(path)
         assert (answer.status_code, answer.content[:5]) == (200, b"%PDF-"), login
     for login in ("ban-dan-toc", "pho-khoi", "thu-ky", "uy-vien-01", "kiem-toan"):
-        answer = await (await sign_in_client(caller, login)).ask(path)
+        answer = await (await sign_in_client(anonymous_client, login)).ask(path)
         assert read_problem(answer) == (403, "not_authorised"), login
 
 
-async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, caller):
-    merit = issued_merit(played)
-    answer = await (await sign_in_client(caller, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
+async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_after_story, anonymous_client):
+    merit = issued_merit(service_after_story)
+    answer = await (await sign_in_client(anonymous_client, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
     pages = pypdf.PdfReader(io.BytesIO(answer.content)).pages
     # Another test corrects the merit of the first.
     *_, (page, last) = zip(pages, merit.standing, strict=True)
@@ -171,11 +171,11 @@ async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, cal
     assert last.merit in " ".join(page.extract_text().split())
 
 
-async def test_a_page_leads_to_certificates_only_for_who_prints_them(played):
-    merit = issued_merit(played)
+async def test_a_page_leads_to_certificates_only_for_who_prints_them(service_after_story):
+    merit = issued_merit(service_after_story)
     page = f"/decisions/{merit.id}"
     for login, offered in (("van-thu", True), ("kiem-toan", False)):
-        async with httpx.AsyncClient(base_url=played.base_url) as visitor:
+        async with httpx.AsyncClient(base_url=service_after_story.base_url) as visitor:
             links = (await open_as(visitor, login, page)).links
         assert (f"{page}/papers/drawn/certificate" in links) is offered
 

@@ -16,12 +16,12 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(autouse=True)
-async def desks_left_empty(caller: httpx.AsyncClient, played: Service) -> AsyncIterator[None]:
+async def desks_left_empty(anonymous_client: httpx.AsyncClient, service_after_story: Service) -> AsyncIterator[None]:
     """What a test leaves on them goes back: other tests look for their own drafts there."""
     yield
-    chairman = await sign_in_client(caller, "chu-tich")
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
     for login in ("chu-tich", "pho-chu-tich", "van-thu"):
-        person = await sign_in_client(caller, login)
+        person = await sign_in_client(anonymous_client, login)
         for task in await person.read_list("/tasks"):
             if task["act"] in ("sign", "issue"):
                 here = f"/decisions/{task['subject'].removeprefix('decision:')}/sending-back"
@@ -50,9 +50,12 @@ def results(batch: Json) -> list[tuple[str, str]]:
     return [(one["standing"], one["error"]) for one in batch["items"]]
 
 
-async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, caller):
-    chairman, clerk = await sign_in_client(caller, "chu-tich"), await sign_in_client(caller, "van-thu")
-    first, other, last = await drafted(caller, "chu-tich", "pho-chu-tich", "chu-tich")
+async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(service_after_story, anonymous_client):
+    chairman, clerk = (
+        await sign_in_client(anonymous_client, "chu-tich"),
+        await sign_in_client(anonymous_client, "van-thu"),
+    )
+    first, other, last = await drafted(anonymous_client, "chu-tich", "pho-chu-tich", "chu-tich")
     batch = await run(chairman, batch_of([first, other, "d-none", last]))
     assert batch["standing"] == "finished"
     assert results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
@@ -65,17 +68,20 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, c
     assert all(one["published_at"] for one in stored)
 
 
-async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(played, caller):
-    (draft,) = await drafted(caller, "chu-tich")
-    await run(await sign_in_client(caller, "chu-tich"), batch_of([draft]))
-    links = (await open_as(caller, "chu-tich", "/recent")).links
+async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(service_after_story, anonymous_client):
+    (draft,) = await drafted(anonymous_client, "chu-tich")
+    await run(await sign_in_client(anonymous_client, "chu-tich"), batch_of([draft]))
+    links = (await open_as(anonymous_client, "chu-tich", "/recent")).links
     assert f"/decisions/{draft}" in links
     assert [one for one in links if one.startswith("/many")] == []
 
 
-async def test_sending_back_is_an_exception_only_after_the_signature(played, caller):
-    chairman, auditor = await sign_in_client(caller, "chu-tich"), await sign_in_client(caller, "kiem-toan")
-    signed, unsigned = await drafted(caller, "chu-tich", "chu-tich")
+async def test_sending_back_is_an_exception_only_after_the_signature(service_after_story, anonymous_client):
+    chairman, auditor = (
+        await sign_in_client(anonymous_client, "chu-tich"),
+        await sign_in_client(anonymous_client, "kiem-toan"),
+    )
+    signed, unsigned = await drafted(anonymous_client, "chu-tich", "chu-tich")
     await run(chairman, batch_of([signed]))
     for draft in (signed, unsigned):
         await chairman.do(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
@@ -83,9 +89,11 @@ async def test_sending_back_is_an_exception_only_after_the_signature(played, cal
     assert listed & {f"decision:{signed}", f"decision:{unsigned}"} == {f"decision:{signed}"}
 
 
-async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(played, caller):
-    chairman, key = await sign_in_client(caller, "chu-tich"), make_unique_key()
-    (draft,) = await drafted(caller, "chu-tich")
+async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(
+    service_after_story, anonymous_client
+):
+    chairman, key = await sign_in_client(anonymous_client, "chu-tich"), make_unique_key()
+    (draft,) = await drafted(anonymous_client, "chu-tich")
     answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]
     assert len({answer.json()["id"] for answer in answers}) == 1
     assert results(await ended(chairman, answers[1].json())) == [("done", "")]
@@ -93,11 +101,11 @@ async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_
     assert read_problem(other) == (409, "idempotency_key_reused")
 
 
-async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, caller):
-    chairman = await sign_in_client(caller, "chu-tich")
+async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(service_after_story, anonymous_client):
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
     begun = (await chairman.act("/signing-batches", batch_of(["d-none"]))).json()
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
-        other_user = await sign_in_client(caller, login)
+        other_user = await sign_in_client(anonymous_client, login)
         where = f"/signing-batches/{begun['id']}"
         assert read_problem(await other_user.ask(where)) == (404, "unknown"), login
         assert read_problem(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
@@ -107,26 +115,26 @@ async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, cal
 
 
 @pytest.mark.parametrize("act", ["sign", "issue"])
-async def test_a_batch_gives_nobody_an_authority_they_lack(played, caller, act):
-    (draft,) = await drafted(caller, "chu-tich")
+async def test_a_batch_gives_nobody_an_authority_they_lack(service_after_story, anonymous_client, act):
+    (draft,) = await drafted(anonymous_client, "chu-tich")
     for login in ("ban-dan-toc", "truong-khoi", "so-noi-vu", "kiem-toan", "uy-vien-01"):
-        batch = await run(await sign_in_client(caller, login), batch_of([draft], act))
+        batch = await run(await sign_in_client(anonymous_client, login), batch_of([draft], act))
         assert results(batch)[0][0] == "failed", login
         assert results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
-    chairman = await sign_in_client(caller, "chu-tich")
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
     assert (await chairman.read(f"/decisions/{draft}"))["stage"] == "in_signing"
 
 
-async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, caller):
-    chairman = await sign_in_client(caller, "chu-tich")
-    drafts = await drafted(caller, "chu-tich", "chu-tich")
+async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(service_after_story, anonymous_client):
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
+    drafts = await drafted(anonymous_client, "chu-tich", "chu-tich")
     batch = await run(chairman, batch_of(drafts, secret="0000"))
     assert batch["standing"] == "stopped"
     assert results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
     assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
 
 
-async def test_what_is_sent_is_looked_at_before_a_batch_begins(played, caller):
-    chairman = await sign_in_client(caller, "chu-tich")
+async def test_what_is_sent_is_looked_at_before_a_batch_begins(service_after_story, anonymous_client):
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
     for wrong in (batch_of([]), batch_of(["d-1"], "strike"), {"act": "sign"}):
         assert read_problem(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")

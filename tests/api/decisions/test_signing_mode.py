@@ -119,22 +119,22 @@ def acts_on(page):
     return {one.value("act") for one in page.forms if "act" in one.fields}
 
 
-async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(without_temporal):
-    home = await open_as(without_temporal, "quan-tri", "/tasks")
+async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(client_without_temporal):
+    home = await open_as(client_without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text
     certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
     assert all(one in home.text for one in certificates)
-    form = (await open_as(without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
-    assert (await send(without_temporal, form, {"signing_mode": "paper"})).status_code == 303
-    home = await open_as(without_temporal, "quan-tri", "/tasks")
+    form = (await open_as(client_without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
+    assert (await send(client_without_temporal, form, {"signing_mode": "paper"})).status_code == 303
+    home = await open_as(client_without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số" not in home.text
     assert not any(one in home.text for one in certificates)
-    history = await open_as(without_temporal, "quan-tri", "/provinces/bac-kan")
+    history = await open_as(client_without_temporal, "quan-tri", "/provinces/bac-kan")
     assert "Chọn cách ký quyết định" in history.text
 
 
-async def test_only_the_administrator_chooses_and_until_then_both_ways_work(without_temporal, admin, unit):
-    clerk = await sign_in_client(without_temporal, CLERK)
+async def test_only_the_administrator_chooses_and_until_then_both_ways_work(client_without_temporal, admin, unit):
+    clerk = await sign_in_client(client_without_temporal, CLERK)
     view = await clerk.read(MODE)
     assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
     assert read_problem(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")

@@ -68,10 +68,10 @@ async def ask(caller, question):
     return read_page(answer).words, read_page(html).words
 
 
-async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(caller, service):
-    paper = await enter_paper(caller, service, "so-y-te", "Giàng A Sử")
+async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(anonymous_client, service):
+    paper = await enter_paper(anonymous_client, service, "so-y-te", "Giàng A Sử")
     number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
-    await sign_in(caller, "kiem-toan")
+    await sign_in(anonymous_client, "kiem-toan")
     for question in (
         "Ai đã ký cho Sở Y tế, thay mặt ai?",
         "Ai ký cho Giàng A Sử",
@@ -80,76 +80,78 @@ async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(caller, ser
         f"{SIGNER} đã ký gì cho Sở Y tế?",
         f"Ai ký thay {CHAIRMAN} cho Sở Y tế?",
     ):
-        answer, page = await ask(caller, question)
+        answer, page = await ask(anonymous_client, question)
         assert answer.startswith(f"{SIGNER} ký"), question
         assert f"thay mặt {CHAIRMAN}" in answer
         assert f". Người ghi: {clerk}." in answer
         assert "Chưa hiểu" not in page
-    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
-    issued, _ = await ask(caller, f"Ai ban hành {number}?")
+    assert (await ask(anonymous_client, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
+    issued, _ = await ask(anonymous_client, f"Ai ban hành {number}?")
     assert issued.startswith(f"{clerk} ban hành")
     assert CHAIRMAN not in issued
     for path in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
-        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(path)).text
-    await sign_in(caller, "van-thu")
-    assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(caller, "/recent")).text
+        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await anonymous_client.get(path)).text
+    await sign_in(anonymous_client, "van-thu")
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(anonymous_client, "/recent")).text
 
 
-async def test_after_a_correction_the_corrected_signer_is_named_once(caller, service, records):
-    paper = await enter_paper(caller, service, "so-khoa-hoc", "Lý Thị Mây")
+async def test_after_a_correction_the_corrected_signer_is_named_once(anonymous_client, service, records):
+    paper = await enter_paper(anonymous_client, service, "so-khoa-hoc", "Lý Thị Mây")
     old = paper.entry["number"]
     await paper.correct(records, number=old + 1, signer_id="chu-tich")
-    await sign_in(caller, "kiem-toan")
+    await sign_in(anonymous_client, "kiem-toan")
     for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?", f"ai ky {old}"):
-        answer, _ = await ask(caller, question)
+        answer, _ = await ask(anonymous_client, question)
         assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
         assert SIGNER not in answer
-    assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
-    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    assert (await ask(anonymous_client, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
+    history = (await open_page(anonymous_client, f"/nominations/{paper.nomination}/history")).text
     assert history.count(f"{CHAIRMAN} ký; người ghi: {paper.clerk_name}") == 1
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in history
-    log = (await open_page(caller, "/history", {"chain": f"nomination:{paper.nomination}"})).text
+    log = (await open_page(anonymous_client, "/history", {"chain": f"nomination:{paper.nomination}"})).text
     assert log.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
     assert log.count("(theo lần sửa sau đó)") == 1
     assert f"{paper.clerk_name} ký" not in history
-    own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
+    own = (await open_page(anonymous_client, f"/decisions/{paper.id}/history")).text
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own
     exceptions = [
         row
-        for row in csv.reader((await caller.get("/exceptions.csv")).text.splitlines())
+        for row in csv.reader((await anonymous_client.get("/exceptions.csv")).text.splitlines())
         if f"{old + 1}/QĐ-UBND" in row[2]
     ]
     assert {row[4] for row in exceptions} == {paper.clerk_name}
     assert any(re.search(r"Ngày văn bản: \d\d/", row[5]) for row in exceptions)
-    by_number = await caller.get("/search", params={"q": f"{old}/QĐ-UBND"})
+    by_number = await anonymous_client.get("/search", params={"q": f"{old}/QĐ-UBND"})
     assert by_number.headers["location"] == f"/decisions/{paper.id}"
-    assert f"/decisions/{paper.id}" in (await open_page(caller, "/search", {"q": old})).links
+    assert f"/decisions/{paper.id}" in (await open_page(anonymous_client, "/search", {"q": old})).links
 
 
-async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, service, records):
-    paper = await enter_paper(caller, service, "so-xay-dung", "Bàn Văn Lộc")
+async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_client, service, records):
+    paper = await enter_paper(anonymous_client, service, "so-xay-dung", "Bàn Văn Lộc")
     here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
-    signer = await sign_in_client(caller, "pho-chu-tich")
+    signer = await sign_in_client(anonymous_client, "pho-chu-tich")
     await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
     await wait_until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
-    await sign_in(caller, "kiem-toan")
-    assert (await ask(caller, question))[0].startswith("Không tìm thấy việc “Ký”")
-    assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith("Không tìm thấy việc “Ký”")
-    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    await sign_in(anonymous_client, "kiem-toan")
+    assert (await ask(anonymous_client, question))[0].startswith("Không tìm thấy việc “Ký”")
+    assert (await ask(anonymous_client, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith(
+        "Không tìm thấy việc “Ký”"
+    )
+    history = (await open_page(anonymous_client, f"/nominations/{paper.nomination}/history")).text
     assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
     assert f"{SIGNER} ký" not in history
 
     scan = (await paper.clerk.upload("moi.pdf", "paper_original", build_plain_pdf("ký lại"))).json()
     await paper.clerk.do(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
-    answer, _ = await ask(caller, question)
+    answer, _ = await ask(anonymous_client, question)
     assert answer.startswith(f"{CHAIRMAN} ký Quyết định")
     assert SIGNER not in answer
 
 
-async def test_api_clients_find_signatures_by_their_signer(caller, service, records):
-    paper = await enter_paper(caller, service, "bao-hiem", "Hà Văn Tú")
+async def test_api_clients_find_signatures_by_their_signer(anonymous_client, service, records):
+    paper = await enter_paper(anonymous_client, service, "bao-hiem", "Hà Văn Tú")
     await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")
-    auditor, chain = await sign_in_client(caller, "kiem-toan"), f"decision:{paper.id}"
+    auditor, chain = await sign_in_client(anonymous_client, "kiem-toan"), f"decision:{paper.id}"
     *_, first, second = await auditor.read_list("/history", chain=chain)
     assert first["entry"]["account_id"] == second["entry"]["account_id"] == "van-thu"
     assert (first["signature"]["name"], first["signature"]["status"]) == (SIGNER, "corrected")
@@ -171,9 +173,9 @@ async def test_api_clients_find_signatures_by_their_signer(caller, service, reco
     assert formatted == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
 
 
-async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_path, capsys):
-    paper = await enter_paper(caller, service, "so-lao-dong", "Nông Thị Huệ")
-    auditor = await sign_in_client(caller, "kiem-toan")
+async def test_events_and_the_case_file_name_the_signer(anonymous_client, service, tmp_path, capsys):
+    paper = await enter_paper(anonymous_client, service, "so-lao-dong", "Nông Thị Huệ")
+    auditor = await sign_in_client(anonymous_client, "kiem-toan")
     params = {"case": f"decision:{paper.id}", "type": "clerk:decision:issued_on_paper", "wait": 20}
     (event,) = (await auditor.read("/events", **params))["items"]
     assert (await auditor.read(f"/events/{event['place']}"))["signature"]["name"] == SIGNER
@@ -189,18 +191,18 @@ async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_pat
     assert f"(Người ký: {SIGNER})" in capsys.readouterr().out
 
 
-async def test_an_officials_name_means_the_nominee_after_for(caller, service):
+async def test_an_officials_name_means_the_nominee_after_for(anonymous_client, service):
     clerk = service.database.accounts.get_account("van-thu").name
-    await enter_paper(caller, service, "so-giao-duc", clerk)
-    await sign_in(caller, "kiem-toan")
-    assert (await ask(caller, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
-    assert (await ask(caller, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
+    await enter_paper(anonymous_client, service, "so-giao-duc", clerk)
+    await sign_in(anonymous_client, "kiem-toan")
+    assert (await ask(anonymous_client, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
+    assert (await ask(anonymous_client, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
 
 
-async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(caller, service):
-    await enter_paper(caller, service, "so-van-hoa", "Triệu Mùi Pham")
-    await sign_in(caller, "ban-dan-toc")
-    sent = await caller.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
+async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(anonymous_client, service):
+    await enter_paper(anonymous_client, service, "so-van-hoa", "Triệu Mùi Pham")
+    await sign_in(anonymous_client, "ban-dan-toc")
+    sent = await anonymous_client.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
     assert "honoured" not in sent.headers["location"]
-    page = await open_page(caller, "/history", {"honoured": "Triệu Mùi Pham"})
+    page = await open_page(anonymous_client, "/history", {"honoured": "Triệu Mùi Pham"})
     assert "Không có kết quả" in page.text

@@ -47,11 +47,11 @@ async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, 
     assert read_problem(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
 
 
-async def test_hidden_events_are_skipped_as_in_the_history(without_temporal, sqlite_database, monkeypatch):
+async def test_hidden_events_are_skipped_as_in_the_history(client_without_temporal, sqlite_database, monkeypatch):
     monkeypatch.setattr(audit_order, "BATCH_SIZE", 1)
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    caller = await sign_in_client(without_temporal, UNITS[1])
+    caller = await sign_in_client(client_without_temporal, UNITS[1])
     events, reached = await followed(caller)
     seen = {hashed["entry"]["chain"] for hashed in await caller.read_list("/history")}
     assert {event["case"] for event in events} == seen

@@ -35,21 +35,21 @@ async def test_a_third_party_sees_the_log_grow_and_keeps_what_it_saw(service, wi
     assert (tmp_path / "witness").stat().st_mode & 0o077 == 0
 
 
-async def test_tiles_are_cached_forever_and_the_checkpoint_for_seconds(caller):
-    answer = await caller.get("/log/checkpoint")
+async def test_tiles_are_cached_forever_and_the_checkpoint_for_seconds(anonymous_client):
+    answer = await anonymous_client.get("/log/checkpoint")
     assert answer.headers["content-type"] == "text/plain; charset=utf-8"
     assert answer.headers["cache-control"] == "public, max-age=5"
     size = Checkpoint.parse_unverified(answer.text).size
     width = min(size, 256)
-    tile = await caller.get(f"/log/tile/{format_tile_path(0, 0, width)}")
+    tile = await anonymous_client.get(f"/log/tile/{format_tile_path(0, 0, width)}")
     assert tile.headers["cache-control"] == "public, max-age=31536000, immutable"
     assert tile.headers["content-type"] == "application/octet-stream"
     assert len(tile.content) == 32 * width
-    bundle = await caller.get(f"/log/tile/entries/{format_tile_path(0, 0, width)[2:]}")
+    bundle = await anonymous_client.get(f"/log/tile/entries/{format_tile_path(0, 0, width)[2:]}")
     assert bundle.content[:2] == (32).to_bytes(2)
     assert hash_leaf(bundle.content[2:34]) == tile.content[:32]
     for path in ("0/999", "0/000.p/0", "0/000.p/256", "64/000", "0/0", "0/x001/000x", "entries"):
-        assert (await caller.get(f"/log/tile/{path}")).status_code == 404
+        assert (await anonymous_client.get(f"/log/tile/{path}")).status_code == 404
 
 
 @pytest.mark.parametrize(

@@ -21,18 +21,18 @@ async def proposed(unit: ApiClient, deed: str) -> str:
     return f"/nominations/{case}"
 
 
-async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
-    where = await proposed(await sign_in_client(caller, UNIT), "Chữa cháy")
-    body = await sign_in_client(caller, "so-noi-vu")
+async def test_only_an_agency_with_somebody_to_answer_is_consulted(anonymous_client):
+    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Chữa cháy")
+    body = await sign_in_client(anonymous_client, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
     nobody = await body.act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
     assert read_problem(nobody) == (409, "nobody_answers")
     await body.do(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
 
 
-async def test_a_refusal_names_only_fields_that_the_request_has(caller):
-    where = await proposed(await sign_in_client(caller, UNIT), "Cứu người")
-    body = await sign_in_client(caller, "so-noi-vu")
+async def test_a_refusal_names_only_fields_that_the_request_has(anonymous_client):
+    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Cứu người")
+    body = await sign_in_client(anonymous_client, "so-noi-vu")
     blank = (await body.act(f"{where}/consultations", {"agency_id": "bao-hiem", "question": " "})).json()
     assert (blank["code"], blank["concerns"]) == ("reason_missing", ["question"])
     assert "“question”" in blank["detail"]
@@ -44,9 +44,12 @@ async def test_a_refusal_names_only_fields_that_the_request_has(caller):
     assert (await body.act(f"{where}/refusal", {"reason": " "})).json()["concerns"] == ["reason"]
 
 
-async def test_each_office_is_offered_only_the_answers_that_it_may_give(caller):
-    where = await proposed(await sign_in_client(caller, UNIT), "Dập lửa")
-    body, agency = await sign_in_client(caller, "so-noi-vu"), await sign_in_client(caller, "y-kien-bao-hiem")
+async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymous_client):
+    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Dập lửa")
+    body, agency = (
+        await sign_in_client(anonymous_client, "so-noi-vu"),
+        await sign_in_client(anonymous_client, "y-kien-bao-hiem"),
+    )
     for asked in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
         await body.do(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
     for reader, own in ((agency, "c1"), (body, "c2")):
@@ -56,8 +59,8 @@ async def test_each_office_is_offered_only_the_answers_that_it_may_give(caller):
         assert offered == [f"/api/v1{where}/consultations/{own}/answer"]
 
 
-async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(caller):
-    unit, body = await sign_in_client(caller, UNIT), await sign_in_client(caller, "so-noi-vu")
+async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(anonymous_client):
+    unit, body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
     await unit.do(f"{RECORD}/facts", matter, 201)
@@ -74,8 +77,8 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
 
 
-async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
-    unit = await sign_in_client(caller, UNIT)
+async def test_one_deed_typed_otherwise_is_the_same_deed(anonymous_client):
+    unit = await sign_in_client(anonymous_client, UNIT)
     proposal = await unit.sudden_proposal(UNIT, "Chữa cháy rừng")
     deed = proposal.pop("achievement")
     unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})

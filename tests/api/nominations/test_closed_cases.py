@@ -78,35 +78,37 @@ CLOSED = [
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("login", "path", "body", "expected"), CLOSED)
-async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(played, caller, login, path, body, expected):
-    person = await sign_in_client(caller, login)
-    answer = await person.act(path.format(**await ids(played)), body)
+async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(
+    service_after_story, anonymous_client, login, path, body, expected
+):
+    person = await sign_in_client(anonymous_client, login)
+    answer = await person.act(path.format(**await ids(service_after_story)), body)
     assert read_problem(answer) == (403 if expected == "not_authorised" else 409, expected)
 
 
-async def test_a_bloc_has_one_round_a_year(played, caller):
-    leader = await sign_in_client(caller, "truong-khoi")
+async def test_a_bloc_has_one_round_a_year(service_after_story, anonymous_client):
+    leader = await sign_in_client(anonymous_client, "truong-khoi")
     again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
     assert read_problem(await leader.act("/rounds", again)) == (409, "round_exists")
 
 
-async def test_lists_take_only_cases_that_are_ready(played, caller):
-    secretary = await sign_in_client(caller, "thu-ky")
+async def test_lists_take_only_cases_that_are_ready(service_after_story, anonymous_client):
+    secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": []}
     assert read_problem(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
     sitting["nomination_ids"] = [NOMINATION]
     assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
-    unit = await sign_in_client(caller, "ban-dan-toc")
+    unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     assert read_problem(await unit.act("/sittings", sitting)) == (403, "not_authorised")
-    officer = await sign_in_client(caller, "so-noi-vu")
+    officer = await sign_in_client(anonymous_client, "so-noi-vu")
     draft = {"award_id": FLAG, "title": "x", "nomination_ids": [NOMINATION], "signer_id": "thu-ky"}
     assert read_problem(await officer.act("/decisions", draft)) == (409, "nomination_not_ready")
     assert read_problem(await unit.act("/decisions", draft)) == (403, "not_authorised")
 
 
-async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, caller):
-    there = Registrar(played.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
-    records = played.database.records
+async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_after_story, anonymous_client):
+    there = Registrar(service_after_story.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
+    records = service_after_story.database.records
     proposed = records.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}
     round_ = records.get_round("2023.vhxh")
@@ -115,7 +117,7 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, call
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
     reported = there.process(case, *ways)
     there.moved(reported, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu"), "Đạt"))
-    secretary = await sign_in_client(caller, "thu-ky")
+    secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {
         "council_id": "hoi-dong-tdkt",
         "meets_at": format_days_ahead(1),
@@ -129,39 +131,42 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, call
     assert read_problem(await secretary.act("/sittings", nobody)) == (422, "request_invalid")
 
 
-async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, caller):
-    unit = await sign_in_client(caller, "ban-dan-toc")
+async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_after_story, anonymous_client):
+    unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     ballot = await unit.read("/ballots/2023.vhxh.b1")
     assert (ballot["stage"], ballot["secret"]) == ("counted", True)
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
     paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
     path = "/ballots/2023.vhxh.b1/papers"
     assert read_problem(await unit.act(path, paper))[0] == 409
-    outsider = await sign_in_client(caller, "so-tai-chinh")
+    outsider = await sign_in_client(anonymous_client, "so-tai-chinh")
     assert read_problem(await outsider.act(path, paper)) == (404, "unknown")
     assert read_problem(await outsider.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
-async def test_sittings_and_drafts_are_the_centres_own(played, caller):
-    known = await ids(played)
-    unit = await sign_in_client(caller, "ban-dan-toc")
+async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anonymous_client):
+    known = await ids(service_after_story)
+    unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
     assert read_problem(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
     issued = await unit.ask(f"/decisions/{known['decision']}")
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")
 
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lục Văn Thảo"}
-    case = await create_nomination_at(caller, "in_signing", "ban-dan-toc", **person)
-    draft, office = f"/decisions/{case['decision_id']}", await sign_in_client(caller, "so-noi-vu")
+    case = await create_nomination_at(anonymous_client, "in_signing", "ban-dan-toc", **person)
+    draft, office = f"/decisions/{case['decision_id']}", await sign_in_client(anonymous_client, "so-noi-vu")
     assert (await office.ask(draft)).status_code == 200
     assert read_problem(await unit.ask(draft)) == (404, "unknown")
-    await advance_nomination(caller, case["id"], "awarded")
+    await advance_nomination(anonymous_client, case["id"], "awarded")
     assert (await unit.read(draft))["stage"] == "issued"
 
 
-async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(played, caller):
-    decision = (await ids(played))["decision"]
-    auditor, unit = await sign_in_client(caller, "kiem-toan"), await sign_in_client(caller, "ban-dan-toc")
+async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(service_after_story, anonymous_client):
+    decision = (await ids(service_after_story))["decision"]
+    auditor, unit = (
+        await sign_in_client(anonymous_client, "kiem-toan"),
+        await sign_in_client(anonymous_client, "ban-dan-toc"),
+    )
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):
         taken = await auditor.ask(f"{case}/case-file")
         assert taken.status_code == 200, taken.text

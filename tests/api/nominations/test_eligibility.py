@@ -16,23 +16,23 @@ RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"
 
 
 @pytest.fixture
-def case(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> str:
+def case(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> str:
     """Return the path of a unit's case in appraisal, under the rule pack of its year."""
     pack = pack_of(load_rule_packs().select_rulebook_for_year(2023))
     case = samples.store(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
     return f"/nominations/{case.id}/eligibility"
 
 
-async def test_the_unit_and_the_central_bodies_read_every_rule_with_its_source(without_temporal, case):
+async def test_the_unit_and_the_central_bodies_read_every_rule_with_its_source(client_without_temporal, case):
     for login in ("ban-dan-toc", "so-noi-vu", "kiem-toan"):
-        reader = await sign_in_client(without_temporal, login)
+        reader = await sign_in_client(client_without_temporal, login)
         view = await reader.read(case)
         assert view["answer"] in {"eligible", "not_eligible", "cannot_tell"}
         assert view["findings"]
         assert all(one["source"] and one["sentence"] for one in view["findings"])
 
 
-async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, case):
+async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, standing_body, case):
     rated = "rating 2023: excellent"
 
     async def used() -> list[str]:
@@ -44,13 +44,13 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, 
     assert await used() == before
     facts = (await unit.read("/subjects/ban-dan-toc"))["facts"]
     waiting = [one["id"] for one in facts if one["standing"] == "declared"]
-    await office.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
+    await standing_body.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
     assert rated in await used()
 
 
-async def test_the_record_of_a_unit_is_not_disclosed_to_its_bloc(without_temporal, case):
+async def test_the_record_of_a_unit_is_not_disclosed_to_its_bloc(client_without_temporal, case):
     for login in ("truong-khoi", "so-van-hoa", "quan-tri"):
-        outsider = await sign_in_client(without_temporal, login)
+        outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.ask(case)) == (404, "unknown"), login
 
 
@@ -85,14 +85,14 @@ def test_a_fact_that_a_rule_looked_at_is_described_in_the_readers_words(used):
     assert SAID[used] in translate_fact_used_by_rule(Wording.load(), "vi", used)
 
 
-async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_temporal, office, case):
+async def test_a_unit_is_not_told_that_somebody_has_denounced_it(client_without_temporal, standing_body, case):
     record = "/subjects/ban-dan-toc"
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
-    await office.act(f"{record}/facts", matter)
-    (fact,) = [one for one in (await office.read(record))["facts"] if one["kind"] == "hold"]
-    await office.act(f"{record}/facts/{fact['id']}/confirm", {})
+    await standing_body.act(f"{record}/facts", matter)
+    (fact,) = [one for one in (await standing_body.read(record))["facts"] if one["kind"] == "hold"]
+    await standing_body.act(f"{record}/facts/{fact['id']}/confirm", {})
     for login, is_disclosed in (("ban-dan-toc", False), ("so-noi-vu", True)):
-        reader = await sign_in_client(without_temporal, login)
+        reader = await sign_in_client(client_without_temporal, login)
         for path in (record, case):
             assert ("complaint" in (await reader.ask(path)).text) is is_disclosed, path
 

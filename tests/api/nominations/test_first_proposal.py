@@ -12,16 +12,16 @@ LABOUR = "excellent_labour_collective"
 SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 
 
-async def test_routes_that_require_a_token_explain_how_to_get_one(without_temporal):
-    anonymous = await without_temporal.post(f"{API}/nominations", headers=ENGLISH)
+async def test_routes_that_require_a_token_explain_how_to_get_one(client_without_temporal):
+    anonymous = await client_without_temporal.post(f"{API}/nominations", headers=ENGLISH)
     assert read_problem(anonymous) == (401, "not_signed_in")
     assert "POST /api/v1/tokens" in anonymous.json()["detail"]
-    unnamed = await without_temporal.post(f"{API}/session", content=b"{}", headers=ENGLISH)
+    unnamed = await client_without_temporal.post(f"{API}/session", content=b"{}", headers=ENGLISH)
     assert "Content-Type: application/json" in unnamed.json()["detail"]
-    half = await without_temporal.post(f"{API}/tokens", json={"login": "a"}, headers=ENGLISH)
+    half = await client_without_temporal.post(f"{API}/tokens", json={"login": "a"}, headers=ENGLISH)
     assert half.json()["detail"] == "Missing: password. Add it and send again."
-    token = (await without_temporal.post(f"{API}/tokens", data=SIGN_IN)).text
-    me = await without_temporal.get(f"{API}/me", headers={"Authorization": f"Bearer {token}"})
+    token = (await client_without_temporal.post(f"{API}/tokens", data=SIGN_IN)).text
+    me = await client_without_temporal.get(f"{API}/me", headers={"Authorization": f"Bearer {token}"})
     assert me.json()["account"]["login"] == "so-y-te"
 
 
@@ -45,41 +45,41 @@ async def test_routes_that_require_a_token_explain_how_to_get_one(without_tempor
         ({"award_id": LABOUR, "is_posthumous": True}, "particular_unfit", "Posthumous award"),
     ],
 )
-async def test_each_refusal_names_what_lacks(without_temporal, sent, refused, told):
-    unit = await sign_in_client(without_temporal, "so-y-te")
+async def test_each_refusal_names_what_lacks(client_without_temporal, sent, refused, told):
+    unit = await sign_in_client(client_without_temporal, "so-y-te")
     answer = await unit.act("/nominations", sent)
     assert read_problem(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
-async def test_who_speaks_for_no_unit_is_asked_for_which(office):
-    answer = await office.act("/nominations", {"award_id": LABOUR})
+async def test_who_speaks_for_no_unit_is_asked_for_which(standing_body):
+    answer = await standing_body.act("/nominations", {"award_id": LABOUR})
     assert read_problem(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]
 
 
-async def test_an_award_and_its_papers_are_enough(caller):
+async def test_an_award_and_its_papers_are_enough(anonymous_client):
     """As one form; sent again, in whichever form, it is the same act."""
-    unit = await sign_in_client(caller, "so-giao-duc")
+    unit = await sign_in_client(anonymous_client, "so-giao-duc")
     papers = {kind: (f"{kind}.pdf", build_plain_pdf(kind)) for kind in KINDS}
     headers = unit.headers | {"Idempotency-Key": make_unique_key()}
     first, again = [
-        await caller.post(f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers)
+        await anonymous_client.post(f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers)
         for _ in range(2)
     ]
     assert first.status_code == 201, first.text
     assert again.json() == first.json()
-    case = (await caller.get(first.headers["location"], headers=unit.headers)).json()
+    case = (await anonymous_client.get(first.headers["location"], headers=unit.headers)).json()
     assert case["id"] == f"{YEAR}.so-giao-duc.{LABOUR}"
     assert {one["kind"] for one in case["dossier"]} == set(KINDS)
 
 
-async def test_a_person_is_put_forward_by_name(caller):
-    unit = await sign_in_client(caller, "so-giao-duc")
+async def test_a_person_is_put_forward_by_name(anonymous_client):
+    unit = await sign_in_client(anonymous_client, "so-giao-duc")
     printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
     proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
     sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})
     assert sent.status_code == 201, sent.text
-    case = (await caller.get(sent.headers["location"], headers=unit.headers)).json()
+    case = (await anonymous_client.get(sent.headers["location"], headers=unit.headers)).json()
     assert (case["subject_kind"], case["subject_name"]) == ("individual", "Nguyễn Văn A")
     assert case["particulars"].items() >= printed.items()

@@ -11,34 +11,34 @@ from tests.support.papers.plain_papers import build_plain_pdf
 pytestmark = pytest.mark.slow
 
 
-async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(caller, service):
-    cases = [await proposed(caller, unit) for unit in UNITS]
-    await sign_in(caller, "so-noi-vu")
+async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(anonymous_client, service):
+    cases = [await proposed(anonymous_client, unit) for unit in UNITS]
+    await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
-    form = (await open_page(caller, "/many", ticked)).form("return_for_supplement")
+    form = (await open_page(anonymous_client, "/many", ticked)).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
-    results = {(await caller.post("/many", data=sent)).headers["location"] for _ in range(2)}
-    assert "2 xong, 0 chưa được, 0 chưa làm" in (await caller.get(results.pop())).text
+    results = {(await anonymous_client.post("/many", data=sent)).headers["location"] for _ in range(2)}
+    assert "2 xong, 0 chưa được, 0 chưa làm" in (await anonymous_client.get(results.pop())).text
     assert not results
     for case in cases:
         tags = [one.entry.tag for one in service.database.records.list_chain_entries(f"nomination:{case}")]
         assert tags.count("standing:nomination:returned") == 1
 
 
-async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(caller, service):
-    unit = await sign_in_client(caller, "so-khoa-hoc")
+async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anonymous_client, service):
+    unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     cases = []
     for name in ("Lê Văn An", "Ma Thị Bình", "Vi Văn Cường"):
         proposal = {**fields, "subject_name": name, "dossier": await unit.dossier()}
         cases.append(await unit.open_case("/nominations", proposal))
-    links = (await open_as(caller, "so-khoa-hoc", "/tasks")).links
+    links = (await open_as(anonymous_client, "so-khoa-hoc", "/tasks")).links
     (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
-    form = (await open_page(caller, together)).form("record_unit_decision")
+    form = (await open_page(anonymous_client, together)).form("record_unit_decision")
     assert set(cases) == set(form.fields["nomination_id"])
     named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
     paper = {"paper:award_decision": ("qd.pdf", build_plain_pdf(), "application/pdf")}
-    done = await caller.post("/many", data={**form.fields, **named}, files=paper)
+    done = await anonymous_client.post("/many", data={**form.fields, **named}, files=paper)
     assert done.status_code == 303
     records = service.database.records
     assert [records.get_nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
@@ -46,59 +46,59 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(call
     assert [one.kind for one in last.attachments] == ["award_decision"]
 
 
-async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(caller, service):
-    cases = [await proposed(caller, unit, "Cứu rừng") for unit in UNITS]
-    await sign_in(caller, "so-noi-vu")
+async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymous_client, service):
+    cases = [await proposed(anonymous_client, unit, "Cứu rừng") for unit in UNITS]
+    await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
-    page = await open_page(caller, "/many", ticked)
+    page = await open_page(anonymous_client, "/many", ticked)
     assert "2 hồ sơ còn điều kiện chưa có căn cứ: cần một lý do chung" in page.text
     form = page.form("pass_appraisal")
-    assert (await caller.post("/many", data=form.untouched)).status_code == 422
+    assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
-    assert (await caller.post("/many", data=sent)).status_code == 303
+    assert (await anonymous_client.post("/many", data=sent)).status_code == 303
     stages = {service.database.records.get_nomination(one).stage for one in cases}
     assert "in_appraisal" not in stages
 
 
-async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(caller, service):
-    case = await proposed(caller, "so-khoa-hoc", "Dập dịch")
+async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anonymous_client, service):
+    case = await proposed(anonymous_client, "so-khoa-hoc", "Dập dịch")
     tax = "Xác nhận của Thuế tỉnh"
-    await sign_in(caller, "so-noi-vu")
-    form = (await open_page(caller, f"/nominations/{case}")).form("return_for_supplement")
+    await sign_in(anonymous_client, "so-noi-vu")
+    form = (await open_page(anonymous_client, f"/nominations/{case}")).form("return_for_supplement")
     ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
-    await caller.post(form.action, data={**form.fields, **ticked})
+    await anonymous_client.post(form.action, data={**form.fields, **ticked})
     returned = service.database.records.get_nomination(case)
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
-    unit = await sign_in_client(caller, "so-khoa-hoc")
+    unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", build_plain_pdf("mới"))).json()]}
     answer = await unit.act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
-    form = (await open_as(caller, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
+    form = (await open_as(anonymous_client, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
     files = {
         f"paper:{kind}": ("x.pdf", build_plain_pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring
     }
-    await caller.post(form.action, data=form.fields, files=files)
+    await anonymous_client.post(form.action, data=form.fields, files=files)
     sent_again = service.database.records.get_nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
     assert tax in {paper.kind for paper in sent_again.dossier}
 
 
-async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(caller, service):
-    cases = [await proposed(caller, unit, "Phòng dịch") for unit in UNITS]
-    await sign_in(caller, "so-noi-vu")
+async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(anonymous_client, service):
+    cases = [await proposed(anonymous_client, unit, "Phòng dịch") for unit in UNITS]
+    await sign_in(anonymous_client, "so-noi-vu")
     records = service.database.records
 
     async def submit_for_all_cases(act: str, **sent: object) -> None:
         ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
-        form = (await open_page(caller, "/many", ticked)).form(act)
-        assert (await caller.post("/many", data={**form.fields, **sent})).status_code == 303
+        form = (await open_page(anonymous_client, "/many", ticked)).form(act)
+        assert (await anonymous_client.post("/many", data={**form.fields, **sent})).status_code == 303
 
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
     await submit_for_all_cases("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
     for case in cases:
         agency_names = [one.agency_name for one in records.get_nomination(case).consultations]
         assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
-    page = await open_page(caller, "/tasks?only=asked")
+    page = await open_page(anonymous_client, "/tasks?only=asked")
     assert "Công an tỉnh trả lời (2)" in page.text
     await submit_for_all_cases("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:

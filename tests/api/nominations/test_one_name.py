@@ -54,36 +54,36 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     assert ["rút" in one for one in messages] == [False, True]
 
 
-async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(office):
+async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(standing_body):
     founded = {"decision_number": "1"}
-    first = await office.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
+    first = await standing_body.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
     assert first["chain"] == "unit:xa-dong-hoa"
-    again = await office.act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
+    again = await standing_body.act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
     assert read_problem(again) == (409, "name_taken")
-    await office.do_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
-    await office.do("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
-    again = await office.act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
+    await standing_body.do_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
+    await standing_body.do("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
+    again = await standing_body.act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
     assert read_problem(again) == (409, "name_taken")
 
 
-async def test_a_units_kind_is_set_by_whoever_manages_units(without_temporal, office):
-    unit = await sign_in_client(without_temporal, "so-y-te")
+async def test_a_units_kind_is_set_by_whoever_manages_units(client_without_temporal, standing_body):
+    unit = await sign_in_client(client_without_temporal, "so-y-te")
     title = {"award_id": "exemplary_commune"}
     refused = await unit.act("/nominations", title)
     assert read_problem(refused) == (422, "award_for_others")
     assert refused.json()["facts"]["kind"] == "department"
     assert read_problem(await unit.act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
-    await office.do("/units/so-y-te/kind", {"kind": "commune"})
-    assert (await office.read("/units/so-y-te"))["kind"] == "commune"
+    await standing_body.do("/units/so-y-te/kind", {"kind": "commune"})
+    assert (await standing_body.read("/units/so-y-te"))["kind"] == "commune"
     assert read_problem(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
 
 
-async def test_two_units_at_work_have_two_abbreviations(office):
+async def test_two_units_at_work_have_two_abbreviations(standing_body):
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
-    refused = await office.act("/units", school)
+    refused = await standing_body.act("/units", school)
     assert read_problem(refused) == (409, "short_name_taken")
     assert refused.json()["concerns"] == ["short_name"]
-    await office.do("/units", {**school, "short_name": "THPT C"}, 201)
+    await standing_body.do("/units", {**school, "short_name": "THPT C"}, 201)
 
 
 async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):

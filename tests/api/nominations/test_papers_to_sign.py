@@ -28,20 +28,20 @@ def text_of(word: bytes) -> str:
     return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
 
 
-async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(caller):
-    await sign_in(caller, "so-khoa-hoc")
+async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(anonymous_client):
+    await sign_in(anonymous_client, "so-khoa-hoc")
     params = {name: PROPOSAL_BODY[name] for name in ("award_id", "unit_id", "kind")}
-    page = (await caller.get("/proposals", params=params)).text
+    page = (await anonymous_client.get("/proposals", params=params)).text
     form = read_page(page).form("propose")
     typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
-    given = await caller.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
+    given = await anonymous_client.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
     assert "Đưa 40 người qua lũ" in text_of(given.content)
 
 
-async def test_an_api_client_gets_them_without_a_dossier(caller):
-    unit = await sign_in_client(caller, "so-khoa-hoc")
+async def test_an_api_client_gets_them_without_a_dossier(anonymous_client):
+    unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     letter = await unit.act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
     assert "kính đề nghị" in text_of(letter.content)
 
@@ -50,21 +50,24 @@ REPORT = "/nominations/drafts/achievement_report"
 PERSON = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lý Văn Năm"}
 
 
-async def test_somebody_without_a_record_gets_a_report(without_temporal):
-    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+async def test_somebody_without_a_record_gets_a_report(client_without_temporal):
+    unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     assert "Lý Văn Năm" in text_of((await unit.act(REPORT, PROPOSAL_BODY | PERSON)).content)
 
 
-async def test_a_draft_shows_no_record_of_another_unit(without_temporal, sqlite_database):
+async def test_a_draft_shows_no_record_of_another_unit(client_without_temporal, sqlite_database):
     store(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
-    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+    unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     for subject_id in ("nam", "ban-dan-toc"):
         refused = await unit.act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
         assert read_problem(refused) == (404, "unknown")
 
 
-async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(caller, service):
-    unit, office = await sign_in_client(caller, "so-khoa-hoc"), await sign_in_client(caller, "so-noi-vu")
+async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(anonymous_client, service):
+    unit, office = (
+        await sign_in_client(anonymous_client, "so-khoa-hoc"),
+        await sign_in_client(anonymous_client, "so-noi-vu"),
+    )
     proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
     case = await unit.open_case("/nominations", proposal)
     database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
@@ -82,21 +85,21 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
         "thu-ky": f"/nominations/{case}/eligibility",
         "kiem-toan": f"/documents/{evidence.sha256}",
     }.items():
-        assert (await (await sign_in_client(caller, login)).ask(url)).is_success
+        assert (await (await sign_in_client(anonymous_client, login)).ask(url)).is_success
         assert login in dict(map(reversed, database.personal.list_discipline_record_readers(subject)))
 
 
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
-async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_temporal, kind):
-    unit = await sign_in_client(without_temporal, "so-khoa-hoc")
+async def test_a_form_names_no_kind_of_paper_that_json_could_not(client_without_temporal, kind):
+    unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     headers = unit.headers | {"Idempotency-Key": make_unique_key()}
     files = {kind: ("a.pdf", build_plain_pdf("A paper"))}
-    sent = await without_temporal.post(f"{API}/nominations", data=PROPOSAL_BODY, files=files, headers=headers)
+    sent = await client_without_temporal.post(f"{API}/nominations", data=PROPOSAL_BODY, files=files, headers=headers)
     assert read_problem(sent) == (422, "request_invalid")
     assert "dossier" in sent.text
 
 
-async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(without_temporal, sqlite_database):
+async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(client_without_temporal, sqlite_database):
     records, unit_id, now = sqlite_database.subject_records, "ban-dan-toc", datetime.now(UTC)
     body = sqlite_database.accounts.get_actor("so-noi-vu")
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
@@ -104,8 +107,8 @@ async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(without_temp
     records.confirm(unit_id, "measure", body, "c", now)
     params = {"award_id": "provincial_certificate_of_merit", "year": 2025, "subject_id": unit_id}
     for login in (unit_id, "so-noi-vu"):
-        await (await sign_in_client(without_temporal, login)).do("/what-if", params)
-    await sign_in(without_temporal, "kiem-toan")
-    await open_page(without_temporal, "/what-if", params | {"judge": "yes"})
+        await (await sign_in_client(client_without_temporal, login)).do("/what-if", params)
+    await sign_in(client_without_temporal, "kiem-toan")
+    await open_page(client_without_temporal, "/what-if", params | {"judge": "yes"})
     readers = {who for _, who in sqlite_database.personal.list_discipline_record_readers(unit_id)}
     assert readers == {"so-noi-vu", "kiem-toan"}

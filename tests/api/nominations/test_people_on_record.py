@@ -18,8 +18,8 @@ async def proposal(unit: ApiClient, unit_id: str) -> Json:
     return await unit.sudden_proposal(unit_id, "Cứu người") | person
 
 
-async def test_a_person_put_forward_has_a_record_that_their_unit_manages(caller):
-    unit, other = await sign_in_client(caller, "bao-hiem"), await sign_in_client(caller, "cao-dang")
+async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymous_client):
+    unit, other = await sign_in_client(anonymous_client, "bao-hiem"), await sign_in_client(anonymous_client, "cao-dang")
     assert read_problem(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))

@@ -16,14 +16,14 @@ async def service(tmp_path_factory):
         yield own
 
 
-async def test_a_nomination_stops_at_each_stage_from_its_bloc_to_its_award(caller, service):
-    case_id = (await create_nomination_at(caller, "in_bloc"))["id"]
+async def test_a_nomination_stops_at_each_stage_from_its_bloc_to_its_award(anonymous_client, service):
+    case_id = (await create_nomination_at(anonymous_client, "in_bloc"))["id"]
     bloc, council = ("in_bloc", "in_ballot", "acclaimed"), ("awaiting_council", "in_council")
     for stage in (*bloc, "in_appraisal", *council, "awaiting_decision", "in_signing", "awarded"):
-        await advance_nomination(caller, case_id, stage)
+        await advance_nomination(anonymous_client, case_id, stage)
         assert service.database.records.get_nomination(case_id).stage == stage
 
 
-async def test_a_nomination_reaches_the_council_without_a_bloc(caller):
-    case = await create_nomination_at(caller, "in_council", "so-y-te")
+async def test_a_nomination_reaches_the_council_without_a_bloc(anonymous_client):
+    case = await create_nomination_at(anonymous_client, "in_council", "so-y-te")
     assert (case["stage"], case["kind"]) == ("in_council", "movement")

@@ -8,7 +8,7 @@ UNIT = "/subjects/ban-dan-toc"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
-async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, office):
+async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, standing_body):
     before = (await unit.read(UNIT))["facts"]
     key = make_unique_key()
     declared = await unit.act(f"{UNIT}/facts", RATING, key=key)
@@ -22,21 +22,21 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, of
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     path = f"{UNIT}/facts/{fact['id']}"
     assert read_problem(await unit.act(f"{path}/confirm", {})) == (403, "not_authorised")
-    confirmed = await office.act(f"{path}/confirm", {})
+    confirmed = await standing_body.act(f"{path}/confirm", {})
     assert confirmed.json()["stage"] == "confirmed"
-    assert read_problem(await office.act(f"{path}/confirm", {})) == (409, "wrong_stage")
-    assert read_problem(await office.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
-    struck = await office.act(f"{path}/strike", {"reason": "Nhầm năm"})
+    assert read_problem(await standing_body.act(f"{path}/confirm", {})) == (409, "wrong_stage")
+    assert read_problem(await standing_body.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
+    struck = await standing_body.act(f"{path}/strike", {"reason": "Nhầm năm"})
     assert struck.json()["stage"] == "struck"
 
 
-async def test_only_the_standing_body_closes_a_year_and_only_once(unit, office):
+async def test_only_the_standing_body_closes_a_year_and_only_once(unit, standing_body):
     path = f"{UNIT}/years/2019/close"
     assert read_problem(await unit.act(path, {})) == (403, "not_authorised")
-    assert (await office.act(path, {})).json()["stage"] == "year_closed"
-    assert read_problem(await office.act(path, {})) == (409, "wrong_stage")
-    assert read_problem(await office.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
-    assert read_problem(await office.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
+    assert (await standing_body.act(path, {})).json()["stage"] == "year_closed"
+    assert read_problem(await standing_body.act(path, {})) == (409, "wrong_stage")
+    assert read_problem(await standing_body.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
+    assert read_problem(await standing_body.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
 
 
 IMPOSSIBLE: dict[str, Json] = {
@@ -58,20 +58,20 @@ async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
     assert refused.json()["facts"]["field"] == field
 
 
-async def test_nobody_speaks_for_another_unit_or_reads_its_record(without_temporal):
+async def test_nobody_speaks_for_another_unit_or_reads_its_record(client_without_temporal):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
-        outsider = await sign_in_client(without_temporal, login)
+        outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
         assert read_problem(await outsider.ask(UNIT)) == (404, "unknown"), login
         assert read_problem(await outsider.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
-async def test_a_subject_a_fact_and_a_paper_must_be_there(office):
-    assert read_problem(await office.ask("/subjects/nobody")) == (404, "unknown")
-    assert read_problem(await office.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
-    assert read_problem(await office.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
+async def test_a_subject_a_fact_and_a_paper_must_be_there(standing_body):
+    assert read_problem(await standing_body.ask("/subjects/nobody")) == (404, "unknown")
+    assert read_problem(await standing_body.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
+    assert read_problem(await standing_body.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
     paper = {"sha256": "ab" * 32, "size": 1, "media_type": "application/pdf"}
-    missing = await office.act(f"{UNIT}/facts", RATING | {"evidence": paper})
+    missing = await standing_body.act(f"{UNIT}/facts", RATING | {"evidence": paper})
     assert read_problem(missing) == (422, "document_missing")
 
 

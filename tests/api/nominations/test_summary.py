@@ -13,13 +13,13 @@ async def read_summary(caller, login, path):
 
 
 @pytest.fixture
-def english(caller):
-    caller.headers["Accept-Language"] = "en"
-    return caller
+def english(anonymous_client):
+    anonymous_client.headers["Accept-Language"] = "en"
+    return anonymous_client
 
 
 @pytest.mark.timeout(300)
-@pytest.mark.usefixtures("played")
+@pytest.mark.usefixtures("service_after_story")
 async def test_an_award_names_both_votes_its_signer_and_every_step(english):
     summary = await read_summary(english, "kiem-toan", AWARDED)
     assert (summary["nominee"], summary["award_name"]) == ("Ban Dân tộc", "Provincial emulation flag")
@@ -38,7 +38,7 @@ async def test_an_award_names_both_votes_its_signer_and_every_step(english):
 
 
 @pytest.mark.timeout(300)
-@pytest.mark.usefixtures("played")
+@pytest.mark.usefixtures("service_after_story")
 @pytest.mark.parametrize(("login", "sees_council"), [("kiem-toan", True), ("ban-dan-toc", False), ("so-y-te", False)])
 async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_council):
     summary = await read_summary(english, login, AWARDED)

@@ -95,8 +95,8 @@ async def test_form_and_list_question_merit_of_the_year_that_has_just_begun(janu
         assert [JUST_BEGUN in form.text, "2027 has just begun" in str(preview["warnings"])] == [is_questioned] * 2
 
 
-async def test_a_proposal_that_is_sent_again_after_its_year_has_closed_stays_one_act(caller, monkeypatch):
-    unit, key = await sign_in_client(caller, "so-giao-duc"), make_unique_key()
+async def test_a_proposal_that_is_sent_again_after_its_year_has_closed_stays_one_act(anonymous_client, monkeypatch):
+    unit, key = await sign_in_client(anonymous_client, "so-giao-duc"), make_unique_key()
     body, receipts = WORKER | {"dossier": await unit.dossier()}, []
     for day in (date(2026, 3, 31), date(2026, 4, 1)):
         stopped = type(

@@ -59,43 +59,43 @@ def test_a_citation_names_the_school_year(ground, ending):
     assert format_merit_citation(case).endswith(ending)
 
 
-async def test_a_school_sees_its_year_and_last_day(admin, without_temporal, sqlite_database):
+async def test_a_school_sees_its_year_and_last_day(admin, client_without_temporal, sqlite_database):
     await admin.do("/units/so-y-te/kind", {"kind": "school"})
     await admin.do(RULES, SOURCE | {"rule": "policy.school_year_units", "value": ["school"]})
     await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["10/7"]})
     await admin.do(RULES, SOURCE | {"rule": "bloc_score_maximum.vhxh", "value": ["1000"]})
     assert read_problem(await admin.act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0] == 404
-    assert "Thang điểm của từng khối: Khối" in (await open_as(without_temporal, "quan-tri", "/rules")).words
+    assert "Thang điểm của từng khối: Khối" in (await open_as(client_without_temporal, "quan-tri", "/rules")).words
     for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
-        await open_page(without_temporal, f"/rules/own{rule}")
+        await open_page(client_without_temporal, f"/rules/own{rule}")
 
     url = "/proposals?unit_id=so-y-te&award_id=provincial_emulation_fighter&kind=merit&year=2026"
-    form = (await open_as(without_temporal, "so-y-te", url)).words
+    form = (await open_as(client_without_temporal, "so-y-te", url)).words
     assert "năm học 2025-2026" in form
     assert "10/07/2026" in form
-    start = (await open_page(without_temporal, "/proposals")).words
+    start = (await open_page(client_without_temporal, "/proposals")).words
     assert "cả năm, năm học 2025-2026" in start
     assert "Công trạng, năm học 2025-2026" in start
     stored = samples.store(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
-    listed = await open_as(without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
+    listed = await open_as(client_without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
     assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
 
-    school = await sign_in_client(without_temporal, "so-y-te")
+    school = await sign_in_client(client_without_temporal, "so-y-te")
     await school.do("/subjects/so-y-te/facts", {"kind": "rating", "content": {"year": 2021, "level": "good"}}, 201)
-    assert "năm học 2020-2021" in (await open_page(without_temporal, "/subjects/so-y-te")).words
+    assert "năm học 2020-2021" in (await open_page(client_without_temporal, "/subjects/so-y-te")).words
     claim = {"award_id": MERIT, "year": 2026, "subject_id": "so-y-te"}
     assert "2026-07-10" in str((await school.do("/what-if", claim))["cut_off"])
-    assert "10/07/2026" in (await open_page(without_temporal, "/what-if", claim | {"judge": "yes"})).words
+    assert "10/07/2026" in (await open_page(client_without_temporal, "/what-if", claim | {"judge": "yes"})).words
 
 
-async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(office, without_temporal):
+async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(standing_body, client_without_temporal):
     launch = {"name": "Cao điểm", "begins_on": "2026-01-01", "ends_on": "2026-03-01", "plan": "Kế hoạch"}
-    movement = "/movements/" + await office.open_case("/movements", launch)
+    movement = "/movements/" + await standing_body.open_case("/movements", launch)
 
     async def set_last_day(**body):
-        answer = await office.act(f"{movement}/last-day", body)
+        answer = await standing_body.act(f"{movement}/last-day", body)
         return (
-            (await office.read_list("/movements"))[0]["dossiers_due_on"]
+            (await standing_body.read_list("/movements"))[0]["dossiers_due_on"]
             if answer.is_success
             else read_problem(answer)[1]
         )
@@ -106,9 +106,9 @@ async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(office,
     assert await set_last_day(conference_on="2026-04-20", days_before=999) == errors.LastDayOutside.code
     assert await set_last_day(dossiers_due_on="2025-03-31") == errors.LastDayOutside.code
     assert await set_last_day() is None
-    admin = await sign_in_client(without_temporal, "quan-tri")
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     await admin.do(RULES, SOURCE | {"rule": "limit.movement_dossier_limit_days", "value": ["10"]})
     assert await set_last_day(conference_on="2026-04-20") == "2026-04-10"
-    assert "set_last_day" in (await open_as(without_temporal, "so-noi-vu", movement)).acts
+    assert "set_last_day" in (await open_as(client_without_temporal, "so-noi-vu", movement)).acts
     url = f"/proposals?unit_id=so-y-te&award_id={MERIT}&kind=movement&achievement=Cao điểm"
-    assert "10/04/2026" in (await open_as(without_temporal, "so-y-te", url)).words
+    assert "10/04/2026" in (await open_as(client_without_temporal, "so-y-te", url)).words

@@ -162,11 +162,13 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, clie
     assert hall.check_agreement() == 0
 
 
-async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(service, caller):
+async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(
+    service, anonymous_client
+):
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)
-    unit = await sign_in_client(caller, units[0])
+    unit = await sign_in_client(anonymous_client, units[0])
     opening = {"bloc_id": year.bloc_id, "year": year.year, "scores_due_at": format_days_ahead(5)}
     proposal = {
         "round_id": build_round_id(year.bloc_id, year.year),

@@ -44,7 +44,7 @@ def begun_waits(monkeypatch):
 
 
 async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
-    service, caller, begun_waits, monkeypatch
+    service, anonymous_client, begun_waits, monkeypatch
 ):
     """Each list has ``NAMES`` nominations, and stops after signalling the first ``BATCH`` until it is released.
 
@@ -55,7 +55,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], NAMES)
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
-    secretary, office, signer, clerk, unit = [await sign_in_client(caller, one) for one in logins]
+    secretary, office, signer, clerk, unit = [await sign_in_client(anonymous_client, one) for one in logins]
 
     async def send_while_held(path, held_act, next_act):
         """Send ``next_act``, assert that it waits, release the list's ``held_act``, and return the result."""
@@ -87,7 +87,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
     await send_while_held(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
-        member = await sign_in_client(caller, seat)
+        member = await sign_in_client(anonymous_client, seat)
         paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
         assert paper.is_success, paper.text
     await wait_until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
@@ -127,10 +127,10 @@ async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts,
     assert await placing.wait_for_nomination_updates(iter(counts).__next__) is is_placed
 
 
-async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, caller, monkeypatch):
+async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, anonymous_client, monkeypatch):
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
-    secretary, administrator = [await sign_in_client(caller, one) for one in ("thu-ky", "quan-tri")]
+    secretary, administrator = [await sign_in_client(anonymous_client, one) for one in ("thu-ky", "quan-tri")]
 
     async def dismiss(_):
         await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})

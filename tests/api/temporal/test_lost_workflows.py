@@ -32,16 +32,16 @@ async def opened(service: Service, leader: ApiClient, year: int) -> str:
     return build_round_id("kinh-te", year)
 
 
-async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(service, caller):
-    leader = await sign_in_client(caller, UNITS[0])
+async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(service, anonymous_client):
+    leader = await sign_in_client(anonymous_client, UNITS[0])
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
     assert service.database.records.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
 
 
-async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
-    leader = await sign_in_client(caller, UNITS[0])
+async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_client):
+    leader = await sign_in_client(anonymous_client, UNITS[0])
     name = await opened(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     path, key = f"/rounds/{name}/scoring-extension", make_unique_key()
@@ -52,14 +52,14 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
     assert len(service.database.records.list_chain_entries(f"round:{name}")) == 2
 
 
-async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, caller):
-    name = await opened(service, await sign_in_client(caller, UNITS[0]), 2017)
-    unit = await sign_in_client(caller, UNITS[2])
+async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, anonymous_client):
+    name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2017)
+    unit = await sign_in_client(anonymous_client, UNITS[2])
     body = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
     await unit.do("/nominations", body | {"dossier": await unit.dossier()}, 201)
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
-    secretary = await sign_in_client(caller, "thu-ky")
+    secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": [nomination]}
     lost = await secretary.act("/sittings", sitting)
     assert read_problem(lost) == (503, "unsettled")
@@ -67,12 +67,12 @@ async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, call
     assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
-async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, caller):
-    leader = await sign_in_client(caller, UNITS[0])
+async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, anonymous_client):
+    leader = await sign_in_client(anonymous_client, UNITS[0])
     path = f"/rounds/{await opened(service, leader, 2020)}"
     for unit in UNITS:
         score = {"unit_id": unit, "score": "90"}
-        await (await sign_in_client(caller, unit)).do(f"{path}/self-scores", score)
+        await (await sign_in_client(anonymous_client, unit)).do(f"{path}/self-scores", score)
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
     finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
     await leader.do(f"{path}/adoption", finals)
@@ -81,9 +81,9 @@ async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_fo
     assert [(line["self_score"], line["final_score"]) for line in round_["scores"]] == [("90", "90")] * len(UNITS)
 
 
-async def test_a_refusal_based_on_a_stale_state_does_not_count(service, caller):
+async def test_a_refusal_based_on_a_stale_state_does_not_count(service, anonymous_client):
     """A case that Temporal rolled back refuses on its old state, and has caught up when read."""
-    name = await opened(service, await sign_in_client(caller, UNITS[0]), 2022)
+    name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2022)
     records = service.database.records
     request = ExtendScoring(SYSTEM_ACTOR, datetime.now(UTC), "Chờ hai đơn vị")
     sender = ActSender(service.client, service.database, service.app.state.container.repairs)

@@ -13,8 +13,8 @@ YEAR = 2021
 OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
 
 
-async def test_queries_are_answered_and_acts_must_be_retried_later(without_temporal):
-    leader = await sign_in_client(without_temporal, "pho-khoi")
+async def test_queries_are_answered_and_acts_must_be_retried_later(client_without_temporal):
+    leader = await sign_in_client(client_without_temporal, "pho-khoi")
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
         assert (await leader.ask(path)).status_code == 200, path
     answer = await leader.act("/rounds", OPENING)
@@ -22,19 +22,19 @@ async def test_queries_are_answered_and_acts_must_be_retried_later(without_tempo
     assert int(answer.headers["retry-after"]) > 0
 
 
-async def test_a_refusal_is_given_even_while_temporal_is_unavailable(without_temporal):
-    outsider = await sign_in_client(without_temporal, "ban-dan-toc")
+async def test_a_refusal_is_given_even_while_temporal_is_unavailable(client_without_temporal):
+    outsider = await sign_in_client(client_without_temporal, "ban-dan-toc")
     assert read_problem(await outsider.act("/rounds", OPENING)) == (403, "not_authorised")
 
 
-async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(service, caller, tmp_path):
+async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(service, anonymous_client, tmp_path):
     app = await build_app(service.database, tmp_path)
     opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": format_days_ahead(5)}
     key = make_unique_key()
     async with visit(app) as client:
         leader = await sign_in_client(client, "so-tai-chinh")
         assert read_problem(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
-        back = await sign_in_client(caller, "so-tai-chinh")
+        back = await sign_in_client(anonymous_client, "so-tai-chinh")
         receipt = await back.do("/rounds", opening, 201, key=key)
         # The book alone is enough to answer an act that was done.
         assert await leader.do("/rounds", opening, 201, key=key) == receipt
@@ -42,14 +42,14 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
 
 
 async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_have_followed_it(
-    service, caller, tmp_path
+    service, anonymous_client, tmp_path
 ):
     # A year of this test's own, of people on whose desks no other test looks for its own work.
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))
     app = await build_app(service.database, tmp_path)
     async with visit(app) as client:
-        leader, back = await sign_in_client(client, units[0]), await sign_in_client(caller, units[0])
+        leader, back = await sign_in_client(client, units[0]), await sign_in_client(anonymous_client, units[0])
         await back.do("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{build_round_id('kinh-te', YEAR)}/scoring-extension"
         more_time, key = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}, make_unique_key()

@@ -13,9 +13,11 @@ pytestmark = pytest.mark.exhaustive
 
 @needs_chromium
 @pytest.mark.timeout(120)
-async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(played, caller, browser):
-    first, _, last = await drafted(caller, "chu-tich", "chu-tich", "chu-tich")
-    async with open_browser_as(browser, played.base_url, "chu-tich") as chairman:
+async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(
+    service_after_story, anonymous_client, browser
+):
+    first, _, last = await drafted(anonymous_client, "chu-tich", "chu-tich", "chu-tich")
+    async with open_browser_as(browser, service_after_story.base_url, "chu-tich") as chairman:
         for decision in (first, last):
             await chairman.open(f"/signing?decision_id={decision}")
             await chairman.assert_sees("Sửa đổi")
@@ -28,13 +30,13 @@ async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_eac
         await chairman.follow("Làm tiếp")
         await chairman.do("send_back", {"reason": "Thử xong"})
         await chairman.assert_sees("Không có văn bản nào chờ ký")
-    async with open_browser_as(browser, played.base_url, "van-thu") as clerk:
+    async with open_browser_as(browser, service_after_story.base_url, "van-thu") as clerk:
         await clerk.open("/signing")
         await clerk.follow("xem lại trước")
         await confirm(clerk, KEY_PASSWORD, "Ban hành")
         await clerk.page.wait_for_url("**/signing/*")
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
-    issued = played.database.records.find_decisions_by_id([first, last]).values()
+    issued = service_after_story.database.records.find_decisions_by_id([first, last]).values()
     assert {one.stage for one in issued} == {DecisionStage.ISSUED}
 
 

@@ -21,20 +21,20 @@ def list_operations(document):
     return [spec for methods in document["paths"].values() for spec in methods.values()]
 
 
-async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(without_temporal):
-    route, every = [(await without_temporal.get(f"/docs/{name}.json")).json() for name in ("route", "all")]
+async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(client_without_temporal):
+    route, every = [(await client_without_temporal.get(f"/docs/{name}.json")).json() for name in ("route", "all")]
     validate(route)
     shown = [
         [one["operationId"] for one in list_operations(route) if tag["name"] in one["tags"]] for tag in route["tags"]
     ]
     assert shown == [[name for name, _ in steps] for steps in ROUTE_SECTIONS.values()]
-    published = (await without_temporal.get("/openapi.json", follow_redirects=True)).json()
+    published = (await client_without_temporal.get("/openapi.json", follow_redirects=True)).json()
     assert every["paths"].keys() == published["paths"].keys()
     assert TOKEN_PATH not in json.dumps(published), "the published document must stay as it is"
 
 
-async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(without_temporal):
-    document = (await without_temporal.get("/docs/all.json")).json()
+async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(client_without_temporal):
+    document = (await client_without_temporal.get("/docs/all.json")).json()
     used = {tuple(one["tags"]) for one in list_operations(document)}
     assert used == {(tag["name"],) for tag in document["tags"]}
 
@@ -42,13 +42,13 @@ async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(wi
 @pytest.mark.parametrize(
     ("path", "target"), [("/docs", "/docs"), ("/docs?q=withdraw", "/docs"), ("/docs/propose", "/docs?all")]
 )
-async def test_a_released_address_of_the_manual_redirects_to_it(without_temporal, path, target):
-    answer = await without_temporal.get(API + path)
+async def test_a_released_address_of_the_manual_redirects_to_it(client_without_temporal, path, target):
+    answer = await client_without_temporal.get(API + path)
     assert (answer.status_code, answer.headers["location"]) == (307, target)
 
 
-async def test_each_example_of_the_route_fits_its_schema(without_temporal):
-    document = (await without_temporal.get("/docs/route.json")).json()
+async def test_each_example_of_the_route_fits_its_schema(client_without_temporal):
+    document = (await client_without_temporal.get("/docs/route.json")).json()
     bodies = [
         one.get("requestBody", {}).get("content", {}).get("application/json", {}) for one in list_operations(document)
     ]
@@ -58,18 +58,20 @@ async def test_each_example_of_the_route_fits_its_schema(without_temporal):
         Draft202012Validator(body["schema"] | {"components": document["components"]}).validate(body["example"])
 
 
-async def test_the_page_has_the_strict_content_policy_of_all_others(without_temporal):
+async def test_the_page_has_the_strict_content_policy_of_all_others(client_without_temporal):
     docs, other = [
-        (await without_temporal.get(one)).headers["content-security-policy"] for one in ("/docs", "/sign-in")
+        (await client_without_temporal.get(one)).headers["content-security-policy"] for one in ("/docs", "/sign-in")
     ]
     assert docs == other
 
 
-async def test_its_sign_in_needs_the_password_and_gives_a_token_that_expires(without_temporal):
+async def test_its_sign_in_needs_the_password_and_gives_a_token_that_expires(client_without_temporal):
     form = {"grant_type": "password", "username": "kiem-toan"}
-    assert (await without_temporal.post(TOKEN_PATH, data=form | {"password": "wrong"})).status_code == 401
-    token = (await without_temporal.post(TOKEN_PATH, data=form | {"password": PASSWORD})).json()["access_token"]
-    tokens = (await without_temporal.get(f"{API}/tokens", headers={"Authorization": f"Bearer {token}"})).json()["items"]
+    assert (await client_without_temporal.post(TOKEN_PATH, data=form | {"password": "wrong"})).status_code == 401
+    token = (await client_without_temporal.post(TOKEN_PATH, data=form | {"password": PASSWORD})).json()["access_token"]
+    tokens = (await client_without_temporal.get(f"{API}/tokens", headers={"Authorization": f"Bearer {token}"})).json()[
+        "items"
+    ]
     assert [one["expires_at"] is not None for one in tokens if one["name"] == "Swagger UI"] == [True]
 
 
@@ -85,7 +87,9 @@ async def execute(operation):
 
 
 @needs_chromium
-async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_network(browser, whole_site, caller):
+async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_network(
+    browser, whole_site, anonymous_client
+):
     async with window(browser, whole_site, script=True) as page:
         page.set_default_timeout(60_000)
         problems = []
@@ -112,7 +116,9 @@ async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_net
         reading = await open_operation(page, "nominations-summary")
         await reading.get_by_placeholder("nomination_id").fill(case_id)
         summary = await execute(reading)
-        await (await sign_in_client(caller, "so-xay-dung")).do(f"/nominations/{case_id}/withdrawal", {"reason": "Thử"})
+        await (await sign_in_client(anonymous_client, "so-xay-dung")).do(
+            f"/nominations/{case_id}/withdrawal", {"reason": "Thử"}
+        )
         assert (summary["nominee"], summary["waiting_for"][0]["who"]) == ("Sở Xây dựng", ["Sở Nội vụ"])
 
         await page.get_by_label("Show").select_option(label="all operations")

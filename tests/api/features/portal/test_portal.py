@@ -55,9 +55,9 @@ async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
 
 
 async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ours(
-    service, caller, tmp_path, monkeypatch
+    service, anonymous_client, tmp_path, monkeypatch
 ):
-    unit, office = await sign_in_client(caller, UNIT), await sign_in_client(caller, STANDING)
+    unit, office = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, STANDING)
     filed = {
         "specversion": "1.0",
         "source": "dichvucong.gov.vn",
@@ -65,7 +65,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         "type": "unit:nomination:proposed",
         "data": await unit.sudden_proposal(UNIT, "Chữa cháy chợ"),
     }
-    taken = await caller.post(f"{API}/inbox", json=filed, headers=unit.headers)
+    taken = await anonymous_client.post(f"{API}/inbox", json=filed, headers=unit.headers)
     assert taken.status_code == 200, taken.text
     await unit.do("/nominations", await unit.sudden_proposal(UNIT, "Cứu đập"), 201)
     case = taken.json()["chain"].removeprefix("nomination:")
@@ -102,8 +102,12 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         await asyncio.to_thread(portal.tell, place)
 
 
-async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, caller, tmp_path):
-    small, container, office = (SmallPortal(), service.app.state.container, await sign_in_client(caller, STANDING))
+async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, anonymous_client, tmp_path):
+    small, container, office = (
+        SmallPortal(),
+        service.app.state.container,
+        await sign_in_client(anonymous_client, STANDING),
+    )
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan"))
     small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa")

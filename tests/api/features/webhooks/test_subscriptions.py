@@ -9,7 +9,7 @@ from tests.fixtures.province import PASSWORD
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
-async def test_administrators_alone_manage_subscriptions(without_temporal, auditor, admin, sqlite_database):
+async def test_administrators_alone_manage_subscriptions(client_without_temporal, auditor, admin, sqlite_database):
     assert read_problem(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
     for address in ("vanthu.example.vn", "ftp://vanthu.example.vn", "https://a:b@vanthu.example.vn"):
         refused = await admin.act("/subscriptions", {**WANTED, "address": address})
@@ -30,10 +30,10 @@ async def test_administrators_alone_manage_subscriptions(without_temporal, audit
     (secret,) = await admin.read_list(f"{here}/secrets")
     assert secret.startswith("whsec_")
     assert secret not in str(listed), "whoever may only read learns no secret"
-    await without_temporal.post("/sign-in", data={"login": "quan-tri", "password": PASSWORD})
-    page = await without_temporal.get(here)
+    await client_without_temporal.post("/sign-in", data={"login": "quan-tri", "password": PASSWORD})
+    page = await client_without_temporal.get(here)
     assert secret in page.text, page.text
-    without_temporal.cookies.clear()
+    client_without_temporal.cookies.clear()
     for path in (here, f"{here}/unsent", f"{here}/secrets"):
         assert read_problem(await auditor.ask(path)) == (404, "unknown")
     assert read_problem(await auditor.act(f"{here}/key", {})) == (404, "unknown")

@@ -42,8 +42,8 @@ async def submit(client, form, changes, **files):
     return answer if answer.is_redirect else read_page(answer.text).form("enter_units")
 
 
-async def test_pasted_cells_are_corrected_on_the_page_and_remembered(without_temporal, sqlite_database):
-    client = without_temporal
+async def test_pasted_cells_are_corrected_on_the_page_and_remembered(client_without_temporal, sqlite_database):
+    client = client_without_temporal
     await sign_in(client, "quan-tri")
     form = (await open_page(client, "/lists/units")).form("enter_units")
     form = await submit(client, form, {"pasted": UNITS, "review": "first"})
@@ -62,8 +62,8 @@ async def test_pasted_cells_are_corrected_on_the_page_and_remembered(without_tem
     assert list_short_names(sqlite_database).items() >= {("Sở Thủy lợi", "TL")}
 
 
-async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sqlite_database):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_the_api_previews_and_imports_with_a_mapping(client_without_temporal, sqlite_database):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     assert read_problem(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
     table = {"columns": {"B": "short_name"}, "last_row": 3}
     body = {"pasted": UNITS, "mapping": {"tables": [table]}}
@@ -80,12 +80,12 @@ async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sql
     table["columns"] = {"B": "colour"}
     assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
     assert read_problem(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
-    officer = await sign_in_client(without_temporal, UNIT)
+    officer = await sign_in_client(client_without_temporal, UNIT)
     assert read_problem(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
 
 
-async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_temporal):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_without_temporal):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}
     preview = (await admin.act("/lists/units/preview", body)).json()
     changes = [(change["label"][:15], change["names"]) for change in preview["changes"]]
@@ -114,24 +114,24 @@ async def test_answers_given_once_complete_all_proposals(clerk, recorded):
     assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]
 
 
-async def test_a_file_that_was_read_without_its_formatting_says_so(without_temporal):
-    await sign_in(without_temporal, "quan-tri")
-    form = (await open_page(without_temporal, "/lists/units")).form("enter_units")
+async def test_a_file_that_was_read_without_its_formatting_says_so(client_without_temporal):
+    await sign_in(client_without_temporal, "quan-tri")
+    form = (await open_page(client_without_temporal, "/lists/units")).form("enter_units")
     file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
-    form = await submit(without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
+    form = await submit(client_without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
     assert "chỉ đọc được giá trị" in form.text
 
 
-async def test_abbreviated_names_of_known_units_are_asked_about(without_temporal):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_abbreviated_names_of_known_units_are_asked_about(client_without_temporal):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     similar = ["Văn phòng UBND tỉnh", "Thanh tra tỉnh Bắc Kạn", "Đài PT-TH tỉnh", "SYT", "Sở Nông nghiệp & PTNT"]
     pasted = "\n".join(["Tên đơn vị", *similar, "Sở Tài nguyên", "Sở Thủy lợi", "Thanh tra thành phố Bắc Kạn"])
     preview = (await admin.act("/lists/units/preview", {"pasted": pasted})).json()
     assert [one["text"] for one in preview["questions"]] == similar
 
 
-async def test_names_are_corrected_on_the_page(without_temporal):
-    client = without_temporal
+async def test_names_are_corrected_on_the_page(client_without_temporal):
+    client = client_without_temporal
     await sign_in(client, "quan-tri")
     form = (await open_page(client, "/lists/people")).form("enter_people")
 
@@ -199,8 +199,8 @@ async def test_births_of_nominees_are_shown_as_they_will_be_stored(clerk):
     assert unclear["state"] == "needs_choice"
 
 
-async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(without_temporal):
-    admin, headings = await sign_in_client(without_temporal, "quan-tri"), "Họ tên\tVai trò"
+async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(client_without_temporal):
+    admin, headings = await sign_in_client(client_without_temporal, "quan-tri"), "Họ tên\tVai trò"
     await admin.do("/lists/people", {"pasted": f"{headings}\nLèng Thị Thúy\tThành viên Hội đồng"})
     body = {"pasted": f"{headings}\nLèng Thị Thủy\tThành viên Hội đồng"}
     preview = await admin.do("/lists/people/preview", body)
@@ -210,8 +210,8 @@ async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(without_t
     assert "Lèng Thị Thủy (thuy2)" in (await admin.do("/lists/people/preview", body))["changes"][0]["names"]
 
 
-async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(without_temporal):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(client_without_temporal):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     rows = "Tên đơn vị\tTên viết tắt\tTrực thuộc", "Trạm Một\t\tSo Y te", "Trạm Hai\t\tSở YT", "Sở Tài chính\tTiền"
     body = {"pasted": "\n".join(rows)}
     preview = await admin.do("/lists/units/preview", body)

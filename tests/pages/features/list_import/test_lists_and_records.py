@@ -85,8 +85,8 @@ async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_c
     assert (list(stored.sent), len(stored.keys)) == (["Kim Văn Hai", "Kim Văn Một"], 2)
 
 
-async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(without_temporal, monkeypatch):
-    admin = await sign_in_client(without_temporal, "quan-tri")
+async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(client_without_temporal, monkeypatch):
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     monkeypatch.setattr(unit_import, "FOUNDED_AT_ONCE", 1)
     create_units, failing = UnitActs.create_units, {"Sở Cầu treo"}
 
