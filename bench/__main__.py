@@ -7,11 +7,15 @@ compares their counts and CPU time. ``python -m bench --help`` lists the options
 
 ``python -m bench december`` measures acts on cold and warm cases among 15,000 open ones.
 
+``python -m bench healing [COUNT]`` measures rebuilding the lost workflows of COUNT open cases (default
+15,000), and users' acts meanwhile.
+
 ``python -m bench eligibility`` measures eligibility checks alone; it needs no Temporal.
 
 ``python -m bench ballots`` compares casting and counting with bare commits and workflow updates.
 
 ``python -m bench papers`` measures rendering a decision by its number of recipients, and each step
+from bench.december import healing
 from rendering to storage.
 
 ``python -m bench signing`` measures signing and issuing many decisions, singly and in a batch.
@@ -39,6 +43,7 @@ from dataclasses import replace
 
 from bench import against, eligibility, exports, history, long_lists, pages, papers, past, signing, start, whole
 from bench.ballots import run
+from bench.december import healing
 from bench.december import run as december
 from bench.measuring import at_least
 from suyton.process import flush_and_exit
@@ -55,6 +60,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
     "exports": exports.report,
     "lists": long_lists.report,
     "history": history.report,
+    "healing": healing.report,
 }
 
 

@@ -76,13 +76,25 @@ async def register_attributes_and_schedules(client: Client, *, tells_portal: boo
         # attributes.
         with suppress(RPCError):
             await client.operator_service.add_search_attributes(request)
-    # Verify at once the first time, so that an error shows before the night.
-    await _upsert_schedule(client, VERIFICATION, VERIFICATION_SCHEDULE, at_once=True)
-    await _upsert_schedule(client, REMINDERS, REMINDERS_SCHEDULE)
-    await _upsert_schedule(client, LETTERS, MORNING_EMAIL_SCHEDULE)
-    if tells_portal:
-        await _upsert_schedule(client, PORTAL, PORTAL_SCHEDULE)
-    await _upsert_schedule(client, LETTERS_AT_ONCE, IMMEDIATE_EMAIL_SCHEDULE)
+    for name, schedule in _choose_schedules(tells_portal).items():
+        # Verify at once the first time, so that an error shows before the night.
+        await _upsert_schedule(client, name, schedule, at_once=name == VERIFICATION)
+
+
+async def list_missing_schedules(client: Client, *, tells_portal: bool) -> list[str]:
+    """List the ids of the schedules that Temporal lacks. It lists a new one only after a moment."""
+    present = {one.id async for one in await client.list_schedules()}
+    return [name for name in _choose_schedules(tells_portal) if name not in present]
+
+
+def _choose_schedules(tells_portal: bool) -> dict[str, Schedule]:
+    return {
+        VERIFICATION: VERIFICATION_SCHEDULE,
+        REMINDERS: REMINDERS_SCHEDULE,
+        LETTERS: MORNING_EMAIL_SCHEDULE,
+        **({PORTAL: PORTAL_SCHEDULE} if tells_portal else {}),
+        LETTERS_AT_ONCE: IMMEDIATE_EMAIL_SCHEDULE,
+    }
 
 
 async def start_verification_now(client: Client) -> None:

@@ -36,7 +36,7 @@ from api.services.files import FileAccess, PublicFileVerifier, store_upload
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
-from api.services.temporal.lost_updates import LostUpdateRecovery
+from api.services.temporal.reconciler import Reconciler
 from api.services.temporal.relay import MessageRelay
 from api.services.temporal.repairs import WorkflowRepairer
 from api.web.demonstration import Demonstration
@@ -117,7 +117,8 @@ class Container:
         changes = ChangeWatcher(database.watching)
         audit_log_watcher = AuditLogWatcher(database.order)
         portal_intake = PortalIntake(PortalConfig.from_settings(settings), acts, database, uploads, wording)
-        health = ServiceHealth(settings, database, client, lambda: portal_intake.waiting, uploaded_folder)
+        reconciler = Reconciler(database, client, repairs, tells_portal=settings.portal_file is not None)
+        health = ServiceHealth(settings, database, client, lambda: portal_intake.waiting, uploaded_folder, reconciler)
         return cls(
             settings=settings,
             database=database,
@@ -140,7 +141,7 @@ class Container:
             background_tasks=(
                 *woken_by_acts,
                 MessageRelay(database.messages, repairs),
-                LostUpdateRecovery(database.records, client, repairs.restart_if_lost),
+                reconciler,
                 DraftTaskRefresher(database.laid_drafts),
                 DepartureWatch(database.records, client),
                 MemberWatch(database),

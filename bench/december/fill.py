@@ -13,7 +13,7 @@ from pydantic import TypeAdapter
 from temporalio.client import Client
 
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
-from api.services.temporal.lost_updates import INITIAL_LOOKBACK
+from api.services.temporal.reconciler import LOOKBACK
 from api.services.temporal.starts import StartOptionsBuilder
 from bench.december.installation import SHAPE, Installation
 from bench.world import running_service
@@ -36,7 +36,7 @@ Dossier = tuple[DocumentReference, ...]
 AT_ONCE = 20
 SUMMARY = "Kịp thời sơ tán và cứu trợ nhân dân trong đợt lũ."
 UNITS = [unit for bloc in range(SHAPE.blocs) for unit in units_of(SHAPE, bloc)]
-AGE = INITIAL_LOOKBACK + timedelta(hours=1)
+AGE = LOOKBACK + timedelta(hours=1)
 """The API would suspect that Temporal has lost a more recent act that has no update."""
 
 
@@ -101,7 +101,7 @@ async def fill(installation: Installation, count: int) -> None:
     async with running_service(home, environ, is_durable=False) as world:
         settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
         with Database.connect(settings.database_url) as database:
-            proposals = Proposals(settings, database, _upload_dossier(world.base_url))
+            proposals = Proposals(settings, database, upload_dossier(world.base_url))
             client = await connect_from_settings(settings, read_payload_keys(settings), rules=database.rulebooks)
             starts = StartOptionsBuilder(client)
             for first in range(len(filled_cases(home)), count, AT_ONCE):
@@ -116,7 +116,7 @@ async def fill(installation: Installation, count: int) -> None:
         connection.exec_driver_sql("ANALYZE")
 
 
-def _upload_dossier(base_url: str) -> Dossier:
+def upload_dossier(base_url: str) -> Dossier:
     with Site(base_url, PASSWORD) as site:
         uploads = [site.get_or_sign_in_user(UNITS[0]).upload_document(f"{kind}.txt", kind, kind) for kind in KINDS]
     return TypeAdapter(Dossier).validate_python(uploads)

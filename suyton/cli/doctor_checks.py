@@ -39,6 +39,7 @@ from suyton.domain.calendar import HANOI
 from suyton.process import CannotStart
 from suyton.settings import Settings, to_env_var_name
 from suyton.transparency.configured import load_log_key_and_witnesses
+from workflows.schedules import list_missing_schedules
 
 T = TypeVar("T")
 
@@ -268,6 +269,9 @@ class ServiceChecks(ExitStack):
                 yield _build_diagnosis(Severity.DAMAGED, "ballots_without_key", keyless, count=len(keyless))
         except WorkflowFailureError:
             yield Diagnosis(Severity.UNCHECKED, format_console_message("condition.worker_away"))
+        tells_portal = self._read_running_settings().portal_file is not None
+        if missing := self._run(list_missing_schedules(self._get_client(), tells_portal=tells_portal)):
+            yield _build_diagnosis(Severity.WARNING, "schedules_missing", missing, count=len(missing))
         gaps = self._run(repairs.list_out_of_sync_cases())
         by_advice: dict[str, list[str]] = {}
         for one in gaps:
@@ -312,7 +316,7 @@ def _build_diagnosis(severity: Severity, key: str, details: Sequence[str] = (), 
 def _choose_advice(found: CaseGap) -> str:
     if found.gap in REPAIRABLE_GAPS:
         return "workflows_lost"
-    return "workflows_silent" if found.gap is Gap.SILENT else "workflows_ahead"
+    return "workflows_silent" if found.gap in {Gap.SILENT, Gap.BUSY} else "workflows_ahead"
 
 
 def _ask_for_troubles(url: str) -> Mapping[str, str] | None:

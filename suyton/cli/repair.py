@@ -38,12 +38,12 @@ GAP_DESCRIPTIONS = {
     Gap.CASE_LOST: "the database lacks this case; --by-register ends its workflow, and users must enter it again",
     Gap.RULES_LOST: "the database lacks its rules, so no worker can run its workflow",
     Gap.SILENT: "its workflow does not answer",
+    Gap.BUSY: "Temporal is too busy to ask its workflow",
 }
 UNREPAIRED_ADVICE = """Restarting the others would lose acts that the database lacks. Restore a later backup of the
 database, or accept the loss: `suyton repair --by-register` restarts them too."""
-STALLED_ADVICE = (
-    "The others are still not in order. Read the workers' log for their ids, then run `suyton repair` again."
-)
+STALLED_ADVICE = """The others are still not in order. Read the workers' log for their ids, then run `suyton repair` again.
+If a workflow stays behind the database, `suyton repair --by-register` restarts it."""
 GAPS_NEEDING_DECISION = frozenset({Gap.AHEAD, Gap.CASE_LOST, Gap.RULES_LOST, Gap.SILENT})
 
 WORKER_WITHIN_SECONDS = 30

@@ -173,7 +173,7 @@ async def _start_api(stack: contextlib.AsyncExitStack, app: FastAPI, options: Se
     stack.push_async_callback(server.stop)
     warming = asyncio.create_task(warm_up(app))
     stack.callback(warming.cancel)
-    repairing = asyncio.create_task(_repair_after_start(app.state.container, options))
+    repairing = asyncio.create_task(_void_keyless_ballots(app.state.container, options))
     stack.callback(repairing.cancel)
     # Open event streams would keep the server from shutting down.
     stack.callback(app.state.container.close_streams)
@@ -197,18 +197,17 @@ async def _serve_until_stopped(
     return 0
 
 
-async def _repair_after_start(container: Container, options: ServeOptions) -> None:
-    """Do in the background what `suyton repair` does, since the folder may have been restored.
+async def _void_keyless_ballots(container: Container, options: ServeOptions) -> None:
+    """Do what `suyton repair` does if a ballot has lost its key, as in a restored folder. The reconciler does the rest.
 
     It is repeated, because a process that has just started may be too busy to answer in time.
     """
     for _ in range(REPAIRS_AFTER_START):
         with contextlib.suppress(RPCError, WorkflowFailureError):
-            report = await repair_all(container.database, container.repairs)
-            for ballot_id in report.void_ballots:
-                options.print_message("ballot_voided", ballot=ballot_id)
-            if not report.remaining:
+            if not await container.repairs.list_ballots_without_key():
                 return
+            for ballot_id in (await repair_all(container.database, container.repairs)).void_ballots:
+                options.print_message("ballot_voided", ballot=ballot_id)
         await asyncio.sleep(RPC_LIMIT.total_seconds())
 
 

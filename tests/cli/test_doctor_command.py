@@ -63,6 +63,7 @@ def workflow_gaps(monkeypatch):
     health, repairer = "api.services.background.service_health", "api.services.temporal.repairs.WorkflowRepairer"
     monkeypatch.setattr(f"{health}.ServiceHealth.check_temporal", AsyncMock(return_value=()))
     monkeypatch.setattr(f"{repairer}.list_out_of_sync_cases", AsyncMock(return_value=(gaps := [])))
+    monkeypatch.setattr("suyton.cli.doctor_checks.list_missing_schedules", AsyncMock(return_value=[]))
     return gaps
 
 
@@ -162,6 +163,13 @@ def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, wor
     found, printed = doctor(**production)
     assert (found, advice in find_line(printed, f"{'✗' if status == 1 else '?'} Workflows")) == (status, True)
     assert "    And 2 more." in printed
+
+
+def test_a_missing_schedule_is_named(doctor, production, workflow_gaps, monkeypatch):
+    monkeypatch.setattr("suyton.cli.doctor_checks.list_missing_schedules", AsyncMock(return_value=["reminders"]))
+    _, printed = doctor(**production)
+    assert "A running API restores them" in find_line(printed, "! Workflows")
+    assert "    reminders" in printed
 
 
 def test_an_open_ballot_without_its_key_is_damage(doctor, production, workflow_gaps, monkeypatch):

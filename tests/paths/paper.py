@@ -1,8 +1,10 @@
 """The paths of a decision's paper between its draft and its issue."""
 
+from datetime import timedelta
+
 import pytest
 
-from api.services.temporal.lost_updates import SETTLED_AFTER, LostUpdateRecovery
+from api.services.temporal.lost_acts import list_cases_with_unknown_act
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import (
@@ -251,14 +253,13 @@ async def issued_and_forgotten(office: Office) -> None:
     """The issue is only in the audit log, and nobody resends it: the periodic check recovers it."""
     first, second, draft = await office.create_nominations_with_draft()
     await office.prepare_and_sign(draft)
-    records = office.database.records
-    watch = LostUpdateRecovery(records, office.client, office.repairs.restart_if_lost)
-    assert await watch.recover_lost_acts(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known
+    records, since, minute = office.database.records, await office.now(), timedelta(minutes=1)
+    unknown = await list_cases_with_unknown_act(records, office.client, since - minute, since + minute)
+    assert f"decision:{draft}" not in unknown  # the signature is known
     await office.assign_number(draft)
     sealed = office.add_signature(draft, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
     at = (await office.record_without_workflow(office.get_decision(draft), Issue(office.clerk, sealed))).receipt.at
-    watch = LostUpdateRecovery(records, office.client, office.repairs.restart_if_lost)
-    assert await watch.recover_lost_acts(at + SETTLED_AFTER) == 0  # it may still be on its way
-    assert await watch.recover_lost_acts(at + 2 * SETTLED_AFTER) == 1
+    assert await list_cases_with_unknown_act(records, office.client, at, at + minute) == [f"decision:{draft}"]
+    await office.repairs.reconcile(f"decision:{draft}")
     await office.relay_messages()
     await office.wait_for_stage((first, second), "awarded")

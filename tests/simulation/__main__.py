@@ -14,6 +14,7 @@ from dataclasses import replace
 from itertools import count
 
 import uvloop
+from temporalio.runtime import Runtime, TelemetryConfig
 
 from tests.factories.postgres_cluster import running_cluster
 from tests.simulation.coverage import list_complaints, list_missed, take_every_row
@@ -23,6 +24,7 @@ from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.recoveries import RECOVERIES
 from tests.simulation.run import Report
 from tests.simulation.shrink import shrink
+from tests.simulation.traffic import Stalled
 from tests.support.binaries import POSTGRES_URL
 
 STEPS_A_SEED = 500
@@ -105,12 +107,14 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
 
 
 def _is_worth_logging(record: logging.LogRecord) -> bool:
-    """Leave out the error that Temporal's client logs when a request is given up at damage."""
-    return not (record.exc_info and isinstance(record.exc_info[1], asyncio.CancelledError))
+    """Leave out what Temporal logs when a request is given up at damage, or a worker is made to stall."""
+    return not (record.exc_info and isinstance(record.exc_info[1], asyncio.CancelledError | Stalled))
 
 
 def main() -> int:
-    logging.getLogger("asyncio").addFilter(_is_worth_logging)
+    for name in ("asyncio", "temporalio.worker._workflow_instance"):
+        logging.getLogger(name).addFilter(_is_worth_logging)
+    Runtime.set_default(Runtime(telemetry=TelemetryConfig(logging=None)))  # Python logs a failed task too
     gc.set_threshold(50_000)  # as the command `suyton` has it
     options, server = parse_options(), ""
     with ExitStack() as stack:

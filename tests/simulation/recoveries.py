@@ -112,6 +112,21 @@ async def struck_from_draft_without_workflow(d: Director) -> None:
     await d.do("decision.issue_on_paper", draft)
 
 
+async def withdrawal_resent_while_draft_is_lost(d: Director) -> None:
+    """A nomination and its draft have lost their workflows, and the unit sends its withdrawal twice."""
+    stays, leaves = [await d.appraise(unit) for unit in UNITS[:2]]
+    draft = await d.draft(stays, leaves)
+    await d.damage(Damage(Harm.LOSE, is_repaired=False))
+    await d.send(replace(d.fill_in("nomination.withdraw", leaves), resent_after=2))
+    await d.do("decision.issue_on_paper", draft)
+
+
+async def worker_stalls_while_awards_arrive(d: Director) -> None:
+    """A nomination has committed its award when its worker loses the workflow task."""
+    draft = await d.draft(*[await d.appraise(unit) for unit in UNITS[:2]])
+    await d.send(replace(d.fill_in("decision.issue_on_paper", draft), stalls_at_write=2))
+
+
 RECOVERIES = {
     opening.__name__: opening
     for opening in (
@@ -123,5 +138,7 @@ RECOVERIES = {
         ballot_reopened_without_workflow,
         listing_undone_without_workflow,
         struck_from_draft_without_workflow,
+        withdrawal_resent_while_draft_is_lost,
+        worker_stalls_while_awards_arrive,
     )
 }

@@ -164,10 +164,22 @@ class Run:
                 self.report.reached.setdefault((row.noun, entry.stage_to), len(self.report.steps))
         self.report.touched.setdefault(self.report.steps[-1].number, set()).update(self.view.touched)
 
+    async def _send_once_or_twice(self, step: Step) -> httpx.Response:
+        """Return the better answer. Two may differ only if one says to send the request again."""
+        if step.resent_after is None:
+            return await self._world.send(step)
+        first, second = sorted(await self._world.send_overlapping(step), key=lambda one: one.status_code)
+        may_differ = second.status_code in {httpx.codes.SERVICE_UNAVAILABLE, httpx.codes.UNAUTHORIZED}
+        if not may_differ and (
+            first.status_code != second.status_code or (first.is_success and first.text != second.text)
+        ):
+            self.note([Finding("idempotency", f"{step.move} differs when sent twice at once", second.text)])
+        return first
+
     async def _send_despite_damage(self, step: Step) -> httpx.Response:
         """Send a request, and again with its key while it gets no answer or a 503, as a client would."""
         self.is_damaged = True
-        response = await (self._world.send_and_damage(step) if step.damage else self._world.send(step))
+        response = await (self._world.send_and_damage(step) if step.damage else self._send_once_or_twice(step))
         if step.damage and step.damage.is_repaired:
             await self._repair()
             self.view.reload_states()
@@ -186,13 +198,14 @@ class Run:
         before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.records
         is_hindered = checks.is_count_hindered()
         meets_damage = self.is_damaged or step.damage is not None
+        self._world.stall_at_write(step.stalls_at_write)
         if meets_damage:
             with patch.multiple(placing, RECEIPT_STALLED_SECONDS=0, STALLED_SECONDS=STALLED_SECONDS):
                 response = await self._send_despite_damage(step)
         else:
             patience = 2 if self.report.findings else 20  # however busy the machine, until a case may be stuck
             with patch.object(placing, "RECEIPT_STALLED_SECONDS", 0 if is_hindered else patience):
-                response = await self._world.send(step)
+                response = await self._send_once_or_twice(step)
         is_json = "json" in response.headers.get("content-type", "")
         answer = response.json() if is_json and response.content.startswith(b"{") else {}
         turn = Turn(step, response.status_code, answer, *before)
@@ -206,13 +219,10 @@ class Run:
             if again.json() != answer and again.status_code != 401:
                 self.note([Finding("idempotency", f"{step.move} differs when repeated", again.text)])
         await self._settle()
+        self._world.stall_at_write(0)
+        await self._check_workflows()
         self.note(checks.check_answer(turn))
         self.note(self._sharing_checks.check_answer(turn))
-        for repair in () if self.is_damaged else self._world.repairs.buffer:
-            kind = "an open case has lost its workflow"
-            self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])
-        for sender in () if self.is_damaged else self._world.left_to_relay:
-            self.note([Finding("no_stuck_workflow", "a sound workflow leaves its messages to the relay", sender)])
         if turn.is_done:
             await self._enter_and_check(turn)
         elif step.move == "read":
@@ -228,6 +238,17 @@ class Run:
         self.note(await checks.check_issued(step))
         self.note(await checks.check_history(step))
         return answer
+
+    async def _check_workflows(self) -> None:
+        """Check that, without damage, no workflow is behind its case or needs the API's help."""
+        if self.is_damaged:
+            return
+        self.note(await self._recovery_checks.check_workflow_stages())
+        for repair in self._world.repairs.buffer:
+            kind = "an open case has lost its workflow"
+            self.note([Finding("no_stuck_workflow", kind, getattr(repair, "chain", ""))])
+        for sender in self._world.left_to_relay:
+            self.note([Finding("no_stuck_workflow", "a sound workflow leaves its messages to the relay", sender)])
 
     async def _enter_and_check(self, turn: Turn) -> None:
         """Enter an accepted act in the ledger, and check what it did to persons."""

@@ -5,6 +5,7 @@ from random import Random
 from typing import Any
 
 from tests.simulation.damage import BACK_UP, DAMAGE, REPAIR, Damage, Harm
+from tests.simulation.moves import MOVES
 from tests.simulation.run import Run
 from tests.simulation.world import Step
 
@@ -14,6 +15,8 @@ HARMS = {Harm.TERMINATE: 6, Harm.REWIND: 2.5, Harm.LOSE: 1.5}
 STEPS_BEFORE_REPAIR = (2, 10)
 STEPS_TO_FIND_SIGNALS = 15
 """Damage that has met no act with signals after so many steps strikes at rest."""
+STALLING_SHARE, RESENT_SHARE = 0.12, 0.12
+"""The shares of acts in which the worker stalls, and which are sent again while under way. Neither needs a repair."""
 SIGNALLING_MOVES = {
     "nomination.withdraw",
     "nomination.open_hold",
@@ -30,6 +33,7 @@ class Saboteur:
 
     def __init__(self, run: Run, seed: int) -> None:
         self._run, self._rng = run, Random(f"damage {seed}")
+        self._mishap_rng = Random(f"mishaps {seed}")
         self.is_scripted = True
         """An opening needs each act to be accepted, so damage is then repaired at once."""
         self._repair_at = 0
@@ -48,6 +52,8 @@ class Saboteur:
             return await run.play(step)
         if step.number >= self._due_at and self._sends_signals(step):
             step = replace(step, damage=self._choose_damage(step.chain, signals_sent=self._rng.choice((0, 0, 1, 2))))
+        elif step.move in MOVES:
+            step = self._add_mishaps(step)
         answer = await run.play(step)
         if run.is_damaged and run.next_number > self._repair_at:
             await run.play(Step(run.next_number, run.now, "", REPAIR, "repair runs"))
@@ -60,6 +66,14 @@ class Saboteur:
                 damage = replace(damage, days_down=self._rng.choice((0, 0, 3)))
             await run.play(Step(run.next_number, run.now, "", DAMAGE, "at rest", damage=damage))
         return answer
+
+    def _add_mishaps(self, step: Step) -> Step:
+        rng, sends_signals = self._mishap_rng, self._sends_signals(step)
+        if rng.random() < STALLING_SHARE * (3 if sends_signals else 1):
+            step = replace(step, stalls_at_write=rng.choice((1, 2, 2, 3)) if sends_signals else 1)
+        if rng.random() < RESENT_SHARE * (4 if self._run.is_damaged else 1):
+            step = replace(step, resent_after=rng.choice((0, 0.01, 0.03, 0.1, 0.5)))
+        return step
 
     def _sends_signals(self, step: Step) -> bool:
         is_last_vote = (

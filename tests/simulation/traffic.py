@@ -1,6 +1,6 @@
 """Detects when the workflows have done all that follows from an act, so that no step races with it.
 
-It can also hold signals back, so that damage strikes while they are under way.
+It can also hold signals back, so that damage strikes while they are under way, and make a worker stall.
 """
 
 import asyncio
@@ -13,6 +13,10 @@ TIME_PASSED = "time_passed"
 """The signal that wakes a workflow whose deadline has come."""
 
 
+class Stalled(Exception):
+    """Fails a workflow task. Temporal then repeats it, as it does when a worker stalls for ten seconds."""
+
+
 class Traffic(client.Interceptor, worker.Interceptor):
     """Notes every workflow that gets an update or a signal, or is started by another."""
 
@@ -23,6 +27,15 @@ class Traffic(client.Interceptor, worker.Interceptor):
         self.held_senders: list[str] = []
         self._signals_left = math.inf
         self._holds_one_sender = False
+        self.writes_until_stall = 0
+
+    async def _stall_if_due(self, write: Awaitable):
+        receipt = await write
+        if self.writes_until_stall and not workflow.unsafe.is_replaying():
+            self.writes_until_stall -= 1
+            if not self.writes_until_stall:
+                raise Stalled
+        return receipt
 
     @property
     def is_holding(self) -> bool:
@@ -98,6 +111,10 @@ class Traffic(client.Interceptor, worker.Interceptor):
             async def signal_external_workflow(self, call):
                 await traffic._wait_if_held()
                 await traffic.follow(call.workflow_id, super().signal_external_workflow(call))
+
+            def start_local_activity(self, call):
+                running = super().start_local_activity(call)
+                return traffic._stall_if_due(running) if call.activity.startswith("record_") else running
 
             async def start_child_workflow(self, call):
                 return await traffic.follow(call.id, super().start_child_workflow(call))

@@ -18,7 +18,7 @@ from unittest.mock import patch
 
 import httpx
 from PIL import Image
-from temporalio.client import Client
+from temporalio.client import Client, WorkflowExecutionStatus
 from temporalio.worker import Worker
 
 from api.services.background.tasks import TurnoutRelay, send_signal
@@ -42,6 +42,7 @@ from tests.simulation.server import Server, new_server
 from tests.simulation.traffic import TIME_PASSED, Traffic
 from tests.support.papers.plain_papers import bind_plain, build_plain_pdf, plain_paperwork
 from worker import build_worker
+from workflows.base.case_workflow import CaseWorkflow
 
 PROVINCE_FILE = Path(__file__).with_name("province.toml")
 PROVINCE, COUNCIL, BLOC = "bac-kan", "hoi-dong-tdkt", "vhxh"
@@ -80,6 +81,10 @@ class Step:
     """Of that case when the form was filled in, if the form was then left open."""
     files: tuple[bytes, ...] = field(default=(), repr=False)
     is_sent_twice: bool = False
+    resent_after: float | None = None
+    """After so many real seconds, it is sent again while the first request may still be under way."""
+    stalls_at_write: int = 0
+    """The worker loses its workflow task just after this write has committed. The act's own write is the first."""
     filled_in: int = 0
     """The number that its reasons bear."""
     damage: Damage | None = None
@@ -95,6 +100,8 @@ class Step:
         stale = "" if self.revision is None else f" (filled in at revision {self.revision})"
         when = f"after {self.damage.signals_sent} signals, " if self.damage and self.login else ""
         damage = f" [{when}{self.damage}]" if self.damage else ""
+        damage += "" if self.resent_after is None else f" [sent again after {self.resent_after} s]"
+        damage += f" [the worker stalls at write {self.stalls_at_write}]" if self.stalls_at_write else ""
         return f"{self.number:5} {self.at:%Y-%m-%d %H:%M} {self.login}: {self.path} {body}{stale}{damage}"
 
 
@@ -254,6 +261,23 @@ class World:
         await asyncio.wait([sending])
         await self.damage(step.damage)
         return None if sending.cancelled() else sending.result()
+
+    async def send_overlapping(self, step: Step) -> list[httpx.Response]:
+        """Send the step twice, as an impatient client does, and return both answers."""
+        first = asyncio.create_task(self.send(step))
+        await asyncio.wait([first], timeout=step.resent_after)
+        return await asyncio.gather(first, self.send(step))
+
+    def stall_at_write(self, number: int) -> None:
+        self._traffic.writes_until_stall = number
+
+    async def find_workflow_stage(self, chain: str) -> str | None:
+        """Ask a case's workflow for its stage; return None if none runs."""
+        handle = self.container.client.get_workflow_handle(chain)
+        with suppress(NotRunning), translate_workflow_not_found():
+            if (await handle.describe()).status is WorkflowExecutionStatus.RUNNING:
+                return (await handle.query(CaseWorkflow.status)).stage
+        return None
 
     async def send(self, step: Step) -> httpx.Response:
         """Upload the step's files and send its request. Raises TimeoutError."""

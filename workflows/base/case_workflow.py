@@ -4,6 +4,7 @@ from abc import abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
+from functools import partial
 from typing import NoReturn
 
 from temporalio import workflow
@@ -47,7 +48,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     """
 
     def __init__(self, state: T, case: AnyCase) -> None:
-        self._case = RunningCase(state, case.receipts, self.save_step_with_notices)
+        self._case = RunningCase(state, case.receipts)
         self._rulebook = case.rulebook
         self._history_limit_events = case.history_limit_events
         self._waits_for = ""
@@ -64,7 +65,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     # --- validating and recording an act ---------------------------------------------------------
 
     def validate_request(self, request: Request[T]) -> None:
-        """Validate an update by the rules, before it enters the history. This is every update's default validator.
+        """Validate an update by the rules, before it enters the history. Nearly every validator is only this call.
 
         What needs an activity, such as the check of a signature, is refused later, by the handler.
         """
@@ -88,13 +89,17 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         return await self._record_act(request)
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
-        """Record a user's act, with everything that follows from it, and return its receipt."""
-        return (await self._write_user_act(request, before_write)).receipt
-
-    async def _write_user_act(self, request: Request[T], before_write: Callback = do_nothing) -> WrittenAct[T]:
+        """Record a user's act, signal what follows from it, and return its receipt."""
         patches.deprecate_before_update(request, self._state)
-        act = build_user_act(request)
-        return await self._write_act(lambda act: self._compute_step(request, act), act, before_write, cause=request)
+        transition, act = partial(self._compute_step, request), build_user_act(request)
+        return await self._signal_consequences(await self._write_act(transition, act, before_write, cause=request))
+
+    async def _write_without_signals(self, request: Request[T]) -> WrittenAct[T]:
+        """Write a user's act for a handler that must do something before it signals."""
+        return await self._write_act(partial(self._compute_step, request), build_user_act(request), cause=request)
+
+    async def _signal_consequences(self, written: WrittenAct[T]) -> Receipt:
+        return written.receipt
 
     def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
         step = request.validate_and_apply(self._state, act, self._rulebook)
@@ -104,18 +109,40 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     async def _write_act(
         self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
     ) -> WrittenAct[T]:
-        """Write an act with the notices of its `cause`, and publish the new status. Raise if it is refused."""
+        """Check an act, run `before_write`, and write the act with the notices of its `cause`. Raise if it is refused.
+
+        A repeated act gets its first receipt.
+        """
         with self._counting_as_pending():
-            while True:
-                try:
-                    written = await self._case.write(transition, act, before_write, cause)
-                except ApplicationError as failure:
-                    if is_stale(failure) and await self._reload():
-                        continue  # the database had a newer state or a waiting message, so check the act again
-                    raise
-                if written.is_from_lost_run:
-                    await self._reload()
-                return written
+            try:
+                async with self._case.between_acts():
+                    if receipt := self._case.receipts.get(act.key):
+                        return WrittenAct(receipt)
+                    before, step = self._state, self._apply_or_refuse(transition, act)
+                    await before_write()
+                    receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
+                    self._case.receipts[act.key] = receipt
+                    if not _was_stored_before(step, receipt):
+                        self._advance_to(after, step.entry.at)
+                        return WrittenAct(receipt, (before, after))
+            except ApplicationError as failure:
+                if is_stale(failure) and await self._reload():  # there was a newer state, or a waiting message
+                    return await self._write_act(transition, act, before_write, cause=cause)
+                raise
+            await self._reload()
+            is_only_change = self._state.revision == receipt.sequence == step.state.revision
+            return WrittenAct(receipt, (before, self._state) if is_only_change else None)
+
+    def _apply_or_refuse(self, transition: Transition[T], act: Act) -> Step[T]:
+        with refusals_as_application_errors(self._state.revision, act.asked):
+            return transition(act)
+
+    def _advance_to(self, after: T, at: datetime) -> None:
+        if after.is_closed:
+            self._announced_state = after
+        if self._due_at(after) != self.find_due_at():
+            self._deadline_moved_at = at
+        self._case.adopt(after)
 
     @contextmanager
     def _counting_as_pending(self) -> Iterator[None]:
@@ -147,15 +174,6 @@ class CaseWorkflow(RecoverableWorkflow[T]):
             if self._state.revision == revision:
                 workflow.logger.info("signal.ignored", extra={"chain": self._state.chain, "refusal": refusal.code})
                 return refusal
-
-    async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
-        receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
-        if receipt.sequence == step.state.revision:
-            if after.is_closed:
-                self._announced_state = after
-            if self._due_at(after) != self.find_due_at():
-                self._deadline_moved_at = step.entry.at
-        return receipt, after
 
     @abstractmethod
     async def save_step(self, step: Step[T], notices: tuple[Notice, ...]) -> tuple[Receipt, T]:
@@ -243,7 +261,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
             at, since = compute_reminder_time(due_at(self._state), self._rulebook), self._state.stage_since
             return None if at is not None and at <= max(since, self._deadline_moved_at or since) else at
 
-        return Deadline(lambda: due_at(self._state), find_reminder_time, remind)
+        return Deadline(lambda: due_at(self._state), find_reminder_time, remind, self._confirm_state)
 
     # --- continue-as-new -------------------------------------------------------------------------
 
@@ -266,6 +284,17 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
     @abstractmethod
     def _build_next_run_input(self) -> AnyCase: ...
+
+    # The released name.
+    async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
+        return await self.save_step(step, self._notices.list_for_act(cause, step.state))
+
+
+def _was_stored_before(step: Step[T], receipt: Receipt) -> bool:
+    """Return whether a lost workflow task or run wrote the act, at another revision or at another time."""
+    if receipt.sequence != step.state.revision:
+        return True
+    return receipt.at != step.entry.at and workflow.patched(patches.CATCHES_UP)
 
 
 def _measure_payload_bytes(state: object) -> int:

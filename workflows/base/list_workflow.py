@@ -26,7 +26,6 @@ from workflows.base.running_case import T, WrittenAct, build_system_act, build_u
 from workflows.base.search_attributes import build_child_search_attributes
 from workflows.base.signal_queue import SignalQueue
 from workflows.base.signals import HoldsNominations, Signal, send_signal
-from workflows.base.timers import Callback, do_nothing
 from workflows.messages import AnyCase, NominationCase
 from workflows.nomination import NominationWorkflow
 
@@ -54,9 +53,6 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
     async def _handle_derived_update(self, request: Request[T]) -> Receipt:
         await self._wait_for_earlier_signals(request)
         return await self._record_act(request)
-
-    async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
-        return await self._signal_consequences(await self._write_user_act(request, before_write))
 
     def _is_idle(self) -> bool:
         return super()._is_idle() and not self._signal_queue.is_sending

@@ -23,6 +23,12 @@ a signal that arrives together with a query as replayed.
 """
 FIRST_PLACES_LEAD = "let-the-first-places-lead"
 """Before it, in 1.1.0, only the top scorer stood for a flag. Without its branch, such a round would get another slate."""
+CATCHES_UP = "catch-up-before-trusting-the-run"
+"""Before it, a run trusted its state at a timer, after a signal without a message, and for an act that it wrote again.
+
+It is checked only at those moments, so it also reaches running cases, and costs an ordinary act nothing. After a wrong
+False the run keeps the old behaviour, and the API's reconciler makes it catch up.
+"""
 
 
 def deprecate_at_start(*, is_list: bool) -> None:

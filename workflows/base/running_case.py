@@ -1,24 +1,21 @@
 """The state of a case in its workflow, with the lock and the receipts under which each act is written once."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
 from temporalio import workflow
 
-from activities.failures import refusals_as_application_errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
-from suyton.domain.notices import Cause
 from suyton.domain.procedure import Act, Case, Step
 from suyton.domain.request import Request
 from workflows.base import options
 from workflows.base.ids import act_key_of_update
-from workflows.base.timers import Callback
 
 
 class ClosableCase(Case, Protocol):
@@ -30,8 +27,6 @@ T = TypeVar("T", bound=ClosableCase)
 
 Transition = Callable[[Act], Step[T]]
 """Computes an act's step from the current state; raises DomainError if the act is refused."""
-SaveStep = Callable[[Step[T], Cause], Awaitable[tuple[Receipt, T]]]
-"""Writes a step in one transaction, and returns the receipt and the stored state."""
 
 
 @dataclass(frozen=True)
@@ -39,21 +34,18 @@ class WrittenAct(Generic[T]):
     receipt: Receipt
     change: tuple[T, T] | None = None
     """The states before and after the act; None if it was recorded before."""
-    is_from_lost_run: bool = False
-    """Whether the database had the act although this run did not, so that the run may be behind."""
 
 
 ActResult = WrittenAct[T] | DomainError
 
 
 class RunningCase(Generic[T]):
-    """Holds a case's state, and writes the acts of updates, signals and timers one at a time, each only once."""
+    """Holds a case's state, the receipts of its acts, and the lock that lets one act be written at a time."""
 
-    def __init__(self, state: T, receipts: Mapping[str, Receipt], save_step: SaveStep[T]) -> None:
+    def __init__(self, state: T, receipts: Mapping[str, Receipt]) -> None:
         self._state = state
         self._lock = asyncio.Lock()
-        self._receipts = dict(receipts)
-        self._save_step = save_step
+        self.receipts = dict(receipts)
         self.reloads = 0
         """How often the run has reloaded from the database. What it decided before a reload, it must decide again."""
 
@@ -61,28 +53,11 @@ class RunningCase(Generic[T]):
     def state(self) -> T:
         return self._state
 
-    async def write(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> WrittenAct[T]:
-        """Check an act, run `before_write`, and write the act. A repeated act gets its first receipt."""
-        async with self._lock:
-            if act.key in self._receipts:
-                return WrittenAct(self._receipts[act.key])
-            before = self._state
-            with refusals_as_application_errors(before.revision, act.asked):
-                step = transition(act)
-            await before_write()
-            receipt, after = await self._save_step(step, cause)
-            self._receipts[act.key] = receipt
-            if receipt.sequence != step.state.revision:
-                return WrittenAct(receipt, is_from_lost_run=True)
-            self._state = after
-            return WrittenAct(receipt, (before, after))
-
     def between_acts(self) -> AbstractAsyncContextManager[None]:
         """Wait until no act is being written, and let none begin inside the block."""
         return self._lock
 
     def adopt(self, state: T) -> None:
-        """Take a state that no act of this run has led to, such as the database's."""
         self._state = state
 
     @property
@@ -90,16 +65,16 @@ class RunningCase(Generic[T]):
         return self._lock.locked()
 
     def has_receipt(self, act_key: str) -> bool:
-        return act_key in self._receipts
+        return act_key in self.receipts
 
     @property
     def last_receipt(self) -> Receipt | None:
-        return max(self._receipts.values(), key=lambda receipt: receipt.sequence, default=None)
+        return max(self.receipts.values(), key=lambda receipt: receipt.sequence, default=None)
 
     @property
     def recent_receipts(self) -> dict[str, Receipt]:
         """The receipts to carry across continue-as-new."""
-        return dict(list(self._receipts.items())[-options.RECEIPTS_KEPT :])
+        return dict(list(self.receipts.items())[-options.RECEIPTS_KEPT :])
 
 
 def build_user_act(request: Request[Any]) -> Act:

@@ -29,10 +29,11 @@ async def wait_until(is_done: Callable[[], bool], at: datetime | None, label: st
 class Deadline:
     """Waits for a deadline that may be moved meanwhile, sending a reminder before it if one is set."""
 
-    def __init__(self, due_at: FindTime, remind_at: FindTime, remind: Callback) -> None:
+    def __init__(self, due_at: FindTime, remind_at: FindTime, remind: Callback, confirm_state: Callback) -> None:
         self._due_at = due_at
         self._remind_at = remind_at
         self._remind = remind
+        self._confirm_state = confirm_state
         self._reminded_for: datetime | None = None
 
     async def wait_for(self, is_done: Callable[[], bool]) -> bool:
@@ -45,11 +46,16 @@ class Deadline:
 
             remind_at = self._remind_at()
             if due_at is not None and remind_at is not None and self._reminded_for != due_at:
-                if await wait_until(has_moved, remind_at, "the reminder"):
+                if await self._wait_until(has_moved, remind_at, "the reminder"):
                     continue
                 self._reminded_for = due_at
                 if workflow.now() < due_at:
                     await self._remind()
-            if not await wait_until(has_moved, due_at, "the deadline"):
+            if not await self._wait_until(has_moved, due_at, "the deadline"):
                 return False
         return True
+
+    async def _wait_until(self, has_moved: Callable[[], bool], at: datetime | None, label: str) -> bool:
+        if not await wait_until(has_moved, at, label):
+            await self._confirm_state()  # the case may have moved without this run
+        return has_moved()

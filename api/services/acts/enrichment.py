@@ -95,8 +95,7 @@ class RequestEnricher:
                 await self.sender.wait_for_pending_updates(act, request.nomination_ids)
                 return with_rules
             case OnDecision() as request:
-                receipt = await self.sender.find_receipt_async(act)
-                return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
+                return await run_in_threadpool(self._enrich_decision_request, act, request)
         return act.request
 
     async def _add_current_members(self, act: SentAct) -> Request[Any]:
@@ -112,19 +111,17 @@ class RequestEnricher:
                 raise
             return act.request  # a retry of an act that is recorded
 
-    def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
-        if receipt is None:
-            self.signing.check_signing_method_allowed(act)
-            self.signing.check_recipients(act)
+    def _enrich_decision_request(self, act: SentAct, request: OnDecision) -> OnDecision:
+        decision, receipt = self.signing.load_and_check(act)
         match request:
             case Reassign():
-                return self._check_and_add_new_signer(act, request, receipt)
+                return self._check_and_add_new_signer(decision, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:
-                return self._add_signer_wages_and_scan(self.sender.load_case(act), request)
+                return self._add_signer_wages_and_scan(decision, request)
             case Prepare() | HandInSigned():
-                return replace(request, base_wages=list_base_wages(self.rulebooks, self.sender.load_case(act)))
+                return replace(request, base_wages=list_base_wages(self.rulebooks, decision))
             case Number():
-                self.signing.check_signature_still_valid(request.actor, self.sender.load_case(act))
+                self.signing.check_signature_still_valid(request.actor, decision)
         return request
 
     def _add_retention_or_forwarding_date(
@@ -226,8 +223,8 @@ class RequestEnricher:
         sharing.check_can_share_sitting(rules)
         return replace(request, rulebook=sharing.build_sitting_rulebook(rules).only(one.award_id for one in added))
 
-    def _check_and_add_new_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
-        decision, now = self.sender.load_case(act), datetime.now(UTC)
+    def _check_and_add_new_signer(self, decision: Decision, request: Reassign, receipt: Receipt | None) -> Reassign:
+        now = datetime.now(UTC)
         if receipt is not None:
             # Already in the audit log, but the workflow may not know: send it again.
             return replace(request, signer_name=decision.signer_name, signer_role=decision.signer_role)

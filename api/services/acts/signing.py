@@ -23,6 +23,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
+from suyton.domain.request import Request
 from suyton.domain.rules.terms import BaseWage
 from suyton.ports import Certificates, Paperwork, SigningWish
 from suyton.ports.documents import SEAL, SIGNATURE
@@ -41,6 +42,12 @@ log = logging.getLogger("suyton.signing")
 
 def _get_signature_field_name(certificate: BoundCertificate) -> str:
     return SEAL if certificate.is_seal else SIGNATURE
+
+
+def _choose_first_step(request: Request[Decision], decision: Decision) -> Request[Decision]:
+    """Return the act with which a request begins: sealing with the office's key numbers the decision first."""
+    needs_number = isinstance(request, Issue) and request.document is None and decision.stage is DecisionStage.SIGNED
+    return Number(request.actor) if needs_number else request
 
 
 class SigningActs:
@@ -67,36 +74,27 @@ class SigningActs:
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.KeyResting(seconds=seconds)
         )
 
-    def check_signing_method_allowed(self, sent_act: SentAct) -> None:
-        """Raise SignsOnPaper or SignsDigitally if the province does not sign this way.
-
-        Numbering and sealing are never refused, so that a signed decision can still be issued.
-        """
-        request = sent_act.request
-        if not isinstance(request, Prepare | Sign | IssueOnPaper):
-            return
-        draft, now = self._sender.load_case(sent_act), datetime.now(UTC)
-        if draft.stage is not DecisionStage.IN_SIGNING:
-            return  # the workflow refuses it for its stage
-        ways = self._ways_of(draft, now)
-        if not (ways.digital and ways.on_paper):
-            request.require_permission(draft, now)  # without permission nobody learns the mode
-        if isinstance(request, IssueOnPaper):
-            ways.check_paper_allowed()
-        else:
-            ways.check_digital_allowed()
-
-    def check_recipients(self, sent_act: SentAct) -> None:
-        """Run the final check before a step towards the issue, so that no signature or number is wasted."""
-        request = sent_act.request
-        if isinstance(request, Prepare | Sign | Number | Issue):
-            draft = self._sender.load_case(sent_act)
-            if draft.stage in _STAGES_BEFORE_ISSUE and self._sender.find_receipt(sent_act) is None:
-                try:
-                    self._run_final_check(draft)
-                except errors.DomainError:
-                    request.require_permission(draft, datetime.now(UTC))  # before revealing anything
-                    raise
+    def load_and_check(self, sent_act: SentAct) -> tuple[Decision, Receipt | None]:
+        """Load the act's decision, and its receipt if it is recorded. Otherwise check that it may be done now."""
+        # Load the case before the receipt, or a concurrent retry could cause a false refusal.
+        decision = self._sender.load_case(sent_act)
+        if receipt := self._sender.find_receipt(sent_act):
+            return self._sender.load_case(sent_act), receipt
+        request, now = sent_act.request, datetime.now(UTC)
+        try:
+            # Numbering and sealing are open in any province, so that a signed decision can still be issued.
+            if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
+                ways = self._ways_of(decision, now)
+                check_way = (
+                    ways.check_paper_allowed if isinstance(request, IssueOnPaper) else ways.check_digital_allowed
+                )
+                check_way()
+            if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in _STAGES_BEFORE_ISSUE:
+                self._run_final_check(decision)  # now, so that no signature or number is wasted
+        except errors.DomainError:
+            _choose_first_step(request, decision).require_permission(decision, now)  # before revealing anything
+            raise
+        return decision, None
 
     async def check_signing_key_usable(self, account_id: str, holder: str, secret: str, at: datetime) -> None:
         """Check that the key unlocks and its certificate is valid and bound to the holder.
@@ -124,42 +122,32 @@ class SigningActs:
         Raises as the Signer port does, or ReadOtherwise if the signer read a different file.
         Nothing is signed then.
         """
-        sent_act = SentAct(decision_id, Sign(actor), key)
-        # Load the case before the receipt, or a concurrent retry could cause a false refusal.
-        state: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        if await self._sender.find_receipt_async(sent_act):
-            # Already in the audit log, but the workflow may not know: resend the same file.
-            state = await run_in_threadpool(self._sender.load_case, sent_act)
-            repeated = Sign(actor, state.signed_paper)
-            return await self._sender.send_act(replace(sent_act, request=repeated))
-        now = datetime.now(UTC)
-        sent_act.request.require_permission(state, now)
-        check_actor_is_signer(state, actor)
-        await run_in_threadpool(self.check_signing_method_allowed, sent_act)
-        await run_in_threadpool(self.check_recipients, sent_act)
+        sent_act, now = SentAct(decision_id, Sign(actor), key), datetime.now(UTC)
+        draft, receipt = await run_in_threadpool(self.load_and_check, sent_act)
+        if receipt:  # the workflow may not know the act, so send the same file again
+            return await self._sender.send_act(replace(sent_act, request=Sign(actor, draft.signed_paper)))
+        sent_act.request.require_permission(draft, now)
+        check_actor_is_signer(draft, actor)
         await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
-        wages = await run_in_threadpool(self._wages_of, state)
-        preparing = Prepare(actor, base_wages=wages)
-        await self._sender.send_act(SentAct(decision_id, preparing, f"{key}:prepare"))
-        prepared: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        await run_in_threadpool(self._check_pdf_unchanged_since_read, actor, prepared)
-        wish = SigningWish(actor.account_id, SIGNATURE, datetime.now(UTC))
-        signed = await run_in_threadpool(self._sign_and_store_pdf, prepared.paper, prepared, wish, secret)
-        return await self.submit_signed_pdf(actor, key, decision_id, signed)
+        wages = await run_in_threadpool(self._wages_of, draft)
+        await self._sender.send_act(SentAct(decision_id, Prepare(actor, base_wages=wages), f"{key}:prepare"))
+        signed = await run_in_threadpool(self._sign_prepared_pdf, sent_act, secret)
+        return await self._sender.send_act(replace(sent_act, request=Sign(actor, signed, base_wages=wages)))
 
-    def _check_pdf_unchanged_since_read(self, actor: Actor, prepared: Decision) -> None:
-        for reading in self._read_papers.find_read_status(actor.account_id, [prepared.id]).values():
+    def _sign_prepared_pdf(self, sent_act: SentAct, secret: str) -> DocumentReference:
+        prepared: Decision = self._sender.load_case(sent_act)
+        signer_id = sent_act.request.actor.account_id
+        for reading in self._read_papers.find_read_status(signer_id, [prepared.id]).values():
             reading.check_same_file_as_read(prepared)
+        wish = SigningWish(signer_id, SIGNATURE, datetime.now(UTC))
+        return self._sign_and_store_pdf(prepared.paper, prepared, wish, secret)
 
     async def submit_signed_pdf(self, actor: Actor, key: str, decision_id: str, document: DocumentReference) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
         sent_act = SentAct(decision_id, Sign(actor, document), key)
-        await run_in_threadpool(self.check_signing_method_allowed, sent_act)
-        await run_in_threadpool(self.check_recipients, sent_act)
-        state: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        wages = await run_in_threadpool(self._wages_of, state)
-        signing = Sign(actor, document, base_wages=wages)
-        return await self._sender.send_act(replace(sent_act, request=signing))
+        draft, _ = await run_in_threadpool(self.load_and_check, sent_act)
+        wages = await run_in_threadpool(self._wages_of, draft)
+        return await self._sender.send_act(replace(sent_act, request=Sign(actor, document, base_wages=wages)))
 
     async def seal_and_issue_decision(
         self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool
@@ -168,16 +156,11 @@ class SigningActs:
 
         The key is checked first, so a wrong password or expired certificate wastes no number.
         """
-        sent_act = SentAct(decision_id, Issue(actor, None, publish), key)
-        state: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        if await self._sender.find_receipt_async(sent_act):
-            state = await run_in_threadpool(self._sender.load_case, sent_act)
-            repeated = Issue(actor, state.issued_paper, publish)
-            return await self._sender.send_act(replace(sent_act, request=repeated))
-        now = datetime.now(UTC)
-        first = Number(actor) if state.stage is DecisionStage.SIGNED else sent_act.request
-        first.require_permission(state, now)
-        await run_in_threadpool(self.check_recipients, replace(sent_act, request=first))
+        sent_act, now = SentAct(decision_id, Issue(actor, None, publish), key), datetime.now(UTC)
+        state, receipt = await run_in_threadpool(self.load_and_check, sent_act)
+        if receipt:
+            return await self._sender.send_act(replace(sent_act, request=Issue(actor, state.issued_paper, publish)))
+        _choose_first_step(sent_act.request, state).require_permission(state, now)
         holder = seal_holder_id(state.province_id)
         await self.check_signing_key_usable(actor.account_id, holder, secret, now)
         if state.numbered_paper is None:
@@ -185,7 +168,7 @@ class SigningActs:
             state = await self._assign_decision_number(actor, key, state)
         wish = SigningWish(holder, SEAL, datetime.now(UTC))
         sealed = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, wish, secret)
-        return await self.submit_sealed_pdf(actor, key, decision_id, sealed, publish)
+        return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed, publish)))
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
         """Raise EarlierSignatureInvalid before numbering: later the seal would fail, with no way to send it back."""
@@ -224,7 +207,7 @@ class SigningActs:
     ) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
         sent_act = SentAct(decision_id, Issue(actor, document, publish), key)
-        await run_in_threadpool(self.check_recipients, sent_act)
+        await run_in_threadpool(self.load_and_check, sent_act)
         return await self._sender.send_act(sent_act)
 
     # --- a test page ---------------------------------------------------------------------------

@@ -17,6 +17,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from temporalio.client import Client
 
 from api.services.periodic_task import PeriodicTask, log_and_survive_failure
+from api.services.temporal.reconciler import Reconciler
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.authorities import Authority, iter_authorities
 from suyton.adapters.documents.signing.binding import find_signing_certificate_problem
@@ -70,11 +71,13 @@ class ServiceHealth:
         client: Client | None,
         list_stuck_dossiers: Callable[[], Mapping[str, str]] = dict,
         get_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
+        reconciler: Reconciler | None = None,
     ) -> None:
         """Take None as ``client`` to run only the checks that need no Temporal."""
         self._database = database
         self._unreceived = list_stuck_dossiers
         self._client = client
+        self._reconciler = reconciler
         self._has_mail_server = bool(settings.smtp_url)
         self._trust = TrustFolder(settings.trust_dir, get_mirrored_folder, database.revocations)
         self._folders = tuple(_list_data_folders(settings))
@@ -93,7 +96,7 @@ class ServiceHealth:
                     self.check_temporal(polled_after=self._began_at),
                     run_in_threadpool(self.check_disk_space),
                 )
-                self._found = (*database, *temporal, *disk)
+                self._found = (*database, *(temporal or self._check_reconciler()), *disk)
                 self._looked_at = time.monotonic()
                 self._update_health_metrics()
             return self._found
@@ -137,6 +140,12 @@ class ServiceHealth:
             Trouble(code, named=tuple(one.name for one in problems if problems[one] == code))
             for code in sorted({problem for problem in problems.values() if problem})
         )
+
+    def _check_reconciler(self) -> Iterator[Trouble]:
+        if self._reconciler and (stuck := self._reconciler.stuck_cases):
+            yield Trouble("workflows_stuck", {"count": len(stuck)}, stuck)
+        if self._reconciler and (count := self._reconciler.cases_left):
+            yield Trouble("workflows_healing", {"count": count})
 
     def _run_database_backed_checks(self) -> tuple[Trouble, ...]:
         try:

@@ -39,10 +39,16 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     voting = await run_in_threadpool(database.progress.list_voting_chains)
     without_key = await repairs.list_ballots_without_key()
     for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
-        await repairs.resume(chain)
+        await repairs.reload_and_void_keyless_ballots(chain)
     gaps = await repairs.list_out_of_sync_cases()
-    await repairs.restart_workflows(one for one in gaps if trust_database or one.gap in REPAIRABLE_GAPS)
-    # A workflow answers the comparison only after it has handled the signal above.
+    for one in gaps:
+        if trust_database and one.gap is not Gap.BUSY:
+            await repairs.restart_workflows([one])
+        elif one.gap in REPAIRABLE_GAPS:
+            await repairs.close_gap(one)
+    for chain in voting if without_key else ():  # its workflow may have been missing the first time
+        await repairs.reload_and_void_keyless_ballots(chain)
+    # This gives the workflows time for the signals above.
     differing = await repairs.find_sync_gaps(dict.fromkeys((*voting, *(one.chain for one in gaps))))
     still_owed = await wait_until_nothing_is_owed(database, repairs)
     remaining = await repairs.find_sync_gaps(one.chain for one in differing)

@@ -1,4 +1,4 @@
-"""Compares cases with their workflows, and restarts lost or stale workflows from the state in the database.
+"""Compares cases with their workflows, signals those that are behind, and restarts lost ones from the database.
 
 Restoring Temporal from a backup loses later events, and a workflow may be terminated by mistake. The new workflow
 starts from the stored case, as after continue-as-new, and takes its stored messages.
@@ -46,7 +46,7 @@ from workflows.base.ids import TASK_QUEUE, decision_workflow_id, is_workflow_cas
 from workflows.base.options import RECEIPTS_KEPT
 from workflows.base.recovery import RecoverableWorkflow
 from workflows.compatibility import RELEASED_NAMES
-from workflows.messages import AnyCase, ResumeRequest, WorkerProgress
+from workflows.messages import AnyCase, ResumeRequest, UnknownAct, WorkerProgress
 
 MAX_CONCURRENT_COMPARISONS = 16
 """Limited because a worker may have to replay each case's history."""
@@ -74,6 +74,8 @@ class Gap(StrEnum):
     """The database has the case, but not the rules that its workflow names by hash."""
     SILENT = "silent"
     """The workflow runs but does not answer: there is no worker, or none can run it."""
+    BUSY = "busy"
+    """Temporal refused to ask the workflow, because of a rate limit. That says nothing about the workflow."""
     UNHEARD = "unheard"
     """A message of the case has not been taken by its receiver."""
     UNCOUNTED = "uncounted"
@@ -83,7 +85,7 @@ class Gap(StrEnum):
 
 
 REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED})
-"""The gaps where the database is complete, so that a restart loses nothing."""
+"""The gaps where the database is complete, so that closing them needs no decision."""
 
 
 @dataclass(frozen=True)
@@ -172,11 +174,11 @@ class WorkflowRepairer:
     async def find_sync_gap(self, chain: str) -> CaseGap | None:
         """Return how the database and Temporal differ on a case, or None if they agree."""
         before = await self._compare_workflow_with_database(chain)
-        if before is None or before.gap is not Gap.BEHIND:
+        if before is None or before.gap not in {Gap.BEHIND, Gap.REMEMBERED, Gap.BUSY}:
             return before
-        await asyncio.sleep(CATCH_UP_SECONDS)
+        await asyncio.sleep(CATCH_UP_SECONDS)  # these also show while a sound workflow is at work
         now = await self._compare_workflow_with_database(chain)
-        has_moved = now is not None and now.gap is Gap.BEHIND and now.known >= before.registered
+        has_moved = now is not None and now.gap is before.gap is Gap.BEHIND and now.known >= before.registered
         return None if has_moved else now
 
     async def _compare_workflow_with_database(self, chain: str) -> CaseGap | None:
@@ -190,6 +192,10 @@ class WorkflowRepairer:
             is_running, run_id = run.status is WorkflowExecutionStatus.RUNNING, run.run_id
         except NotRunning:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
+        except RPCError as error:
+            if error.status is not RPCStatusCode.RESOURCE_EXHAUSTED:
+                raise
+            return CaseGap(chain, Gap.BUSY, 0)
         standing = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
         gap: Gap | None
         if not (is_running or standing.revision):
@@ -197,7 +203,9 @@ class WorkflowRepairer:
         elif known is not None and known.revision > standing.revision:
             gap = Gap.AHEAD if standing.revision else Gap.CASE_LOST
         elif not is_running:
-            gap = None if standing.is_closed else Gap.GONE
+            # A completed run may know acts that the database has lost, and a new run would hide that.
+            may_be_ahead = known is None and run.status is WorkflowExecutionStatus.COMPLETED
+            gap = None if standing.is_closed else Gap.SILENT if may_be_ahead else Gap.GONE
         elif known is None:
             gap = Gap.SILENT if standing.revision else Gap.CASE_LOST
         elif known.run_id == run_id and known.events > run.history_length:
@@ -212,7 +220,7 @@ class WorkflowRepairer:
     # --- why an act failed ---
 
     async def diagnose_failed_act_and_repair(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
-        """Diagnose a failed act and restart its workflow if lost or stale; raise TemporalUnavailable if Temporal is down."""
+        """Diagnose a failed act and reconcile its case; raise TemporalUnavailable if Temporal is down."""
         with suppress(NotRunning), translate_temporal_errors():
             if isinstance(error, NotRunning):
                 return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
@@ -247,7 +255,7 @@ class WorkflowRepairer:
         """Return whether the case's ballot is being counted, a message is on its way, or it was just restarted."""
         if await self._is_case_closed(chain):
             return False
-        found = await self._find_and_repair_gap(chain)
+        found = await self.reconcile(chain)
         if found is not None:
             return found.gap in REPAIRABLE_GAPS
         is_awaiting_message = await run_in_threadpool(self._messages.count_awaited, chain)
@@ -259,7 +267,7 @@ class WorkflowRepairer:
         """Restart a case's missing workflow; return False if it is closed or not repairable."""
         if await self._is_case_closed(chain):
             return False
-        found = await self._find_and_repair_gap(chain)
+        found = await self.reconcile(chain)
         return found is None or found.gap in REPAIRABLE_GAPS
 
     async def restart_lost_draft(self, chain: str) -> None:
@@ -273,11 +281,21 @@ class WorkflowRepairer:
         standing = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
         return standing.is_closed
 
-    async def _find_and_repair_gap(self, chain: str) -> CaseGap | None:
+    async def reconcile(self, chain: str) -> CaseGap | None:
+        """Close a case's gap if that needs no decision, and return the gap that was found."""
         found = await self.find_sync_gap(chain)
         if found is not None and found.gap in REPAIRABLE_GAPS:
-            await self.restart_workflows([found])
+            await self.close_gap(found)
         return found
+
+    async def close_gap(self, found: CaseGap) -> None:
+        """Signal a run that is behind, and restart any other. This voids no ballot."""
+        if found.gap is not Gap.BEHIND:
+            await self.restart_workflows([found])
+            return
+        log.warning("workflow.catching_up", extra={"chain": found.chain})
+        await send_signal(self._client, found.chain, RecoverableWorkflow.catch_up, UnknownAct())
+        await self.find_sync_gap(found.chain)  # which gives it time, so that no act is validated on the old state
 
     async def restart_workflows(self, gaps: Iterable[CaseGap]) -> None:
         for one in gaps:
@@ -292,8 +310,8 @@ class WorkflowRepairer:
         if not await send_signal(self._client, message.receiver, message.signal, message.content):
             await self._start_from_database(message.receiver)
 
-    async def resume(self, chain: str) -> None:
-        """Make a running workflow read its state, ballot and messages from the database again."""
+    async def reload_and_void_keyless_ballots(self, chain: str) -> None:
+        """Make a running workflow reload everything, and void a ballot whose key is gone. Only an operator asks this."""
         await send_signal(self._client, chain, RecoverableWorkflow.resume, ResumeRequest(chain))
 
     async def _terminate_inspected_run(self, case_gap: CaseGap) -> None:
@@ -310,7 +328,7 @@ class WorkflowRepairer:
                 case,
                 **options,
                 start_signal=RELEASED_NAMES["resume"],
-                start_signal_args=[ResumeRequest(chain)],
+                start_signal_args=[ResumeRequest(chain, keeps_ballots=True)],
                 rpc_timeout=RPC_LIMIT,
             )
 
@@ -331,6 +349,6 @@ async def _query_workflow_progress(handle: WorkflowHandle[Any, Any]) -> WorkerPr
     except WorkflowQueryFailedError:
         return None
     except RPCError as error:
-        if error.status in {RPCStatusCode.NOT_FOUND, RPCStatusCode.UNAVAILABLE}:
+        if error.status in {RPCStatusCode.NOT_FOUND, RPCStatusCode.UNAVAILABLE, RPCStatusCode.RESOURCE_EXHAUSTED}:
             raise
         return None

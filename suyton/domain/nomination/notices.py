@@ -25,14 +25,16 @@ class NominationNotices(Notices[Nomination]):
             yield self._build_for_unit(f"nomination_{self.case.stage.value}")
 
     def list_reminders(self, code: str = "nomination_reminder") -> Iterator[Notice]:
-        """Remind whoever must act."""
-        for task in list_open_tasks(self.case):
-            yield self._build(code, task.role, task.scope_id)
+        """Remind whoever must act, except of a task that arose after the deadline."""
+        case = self.case
+        for task in list_open_tasks(case):
+            if case.due_at is None or task.since <= max(case.due_at, case.stage_since):
+                yield self._build(code, task.role, task.scope_id, occasion=self._deadline_key)
 
     def list_overdue(self) -> tuple[Notice, ...]:
         """Tell whoever must act, the unit and the escalation role that the deadline has passed."""
-        code = "nomination_overdue"
-        return (*self.list_reminders(code), self._build_for_unit(code), self._build_escalation(code))
+        code, key = "nomination_overdue", self._deadline_key
+        return (*self.list_reminders(code), self._build_for_unit(code, occasion=key), self._build_escalation(code, key))
 
     def list_agency_silent(self) -> tuple[Notice, ...]:
         """Tell the standing body and the escalation role that an agency missed its deadline."""
@@ -72,8 +74,14 @@ class NominationNotices(Notices[Nomination]):
     def _build_for_unit(self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = "") -> Notice:
         return self._build(code, Role.UNIT_OFFICER, self.case.unit_id, facts, occasion=occasion)
 
-    def _build_escalation(self, code: str) -> Notice:
-        return self._build(code, self.escalation_role, build_role_scopes(self.case)[self.escalation_role])
+    def _build_escalation(self, code: str, occasion: str = "") -> Notice:
+        role = self.escalation_role
+        return self._build(code, role, build_role_scopes(self.case)[role], occasion=occasion)
+
+    @property
+    def _deadline_key(self) -> str:
+        """One deadline gives one notice, however often its workflow is rebuilt."""
+        return f"due-{self.case.due_at.timestamp():.0f}" if self.case.due_at else ""
 
     @property
     def _deduplication_key(self) -> str:

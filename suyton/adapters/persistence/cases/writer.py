@@ -1,4 +1,4 @@
-"""The part of an act's transaction that is alike for nominations, rounds and sittings.
+"""The part of an act's transaction that is alike for nominations, rounds, sittings and decisions.
 
 It runs several times for each nomination, so it uses SQLAlchemy Core with statements that are built
 once. Objects that the session has loaded do not show these writes.
@@ -28,14 +28,8 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import CaseRow, StateBeforeRow
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import StaleRevision
-from suyton.domain.procedure import Case, CaseT, Step
+from suyton.domain.procedure import CaseT, Step
 from suyton.domain.task import Task
-
-
-def check_next_revision(after: Case, stored_revision: int) -> None:
-    """Raise StaleRevision unless the new revision directly follows the stored one."""
-    if after.revision != stored_revision + 1:
-        raise StaleRevision(subject=after.chain)
 
 
 class CaseWriter(Generic[CaseT]):
@@ -62,14 +56,18 @@ class CaseWriter(Generic[CaseT]):
 
     def check_turn_and_take_message(self) -> None:
         """Raise StaleRevision unless the step follows the stored state and overtakes no message."""
-        check_next_revision(self._step.state, self._stored["revision"] if self._stored else 0)
+        if self._step.state.revision != (self._stored["revision"] if self._stored else 0) + 1:
+            raise StaleRevision(subject=self._head.chain)
         if self._stored and self._stored["has_messages"]:
             take_message(self._session, self._head.chain, self._step.entry.key)
 
+    def replace_step(self, step: Step[CaseT]) -> None:
+        """Take the step with what only this transaction could add, such as a decision's number."""
+        self._step = step
+
     def add_to_audit_entry(self, facts: Mapping[str, str]) -> None:
-        """Add to the audit entry what only this transaction could find out."""
         entry = self._step.entry
-        self._step = Step(self._step.state, replace(entry, facts={**entry.facts, **facts}))
+        self.replace_step(Step(self._step.state, replace(entry, facts={**entry.facts, **facts})))
 
     def save_state_for_undo(self) -> None:
         copy = _build_undo_state_upsert(self._session.get_bind().dialect.name, self._kind)

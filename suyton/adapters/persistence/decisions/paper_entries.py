@@ -56,14 +56,14 @@ class PaperEntries(Queries):
     def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
         """Return the decision as this step would leave it, running the same checks."""
         with self._transactions.open_read_session() as session:
-            stored = session.get_one(DecisionRow, step.state.id)
-            check_signer_is_not_drafter(session, step, stored.state)
+            stored = session.get_one(DecisionRow, step.state.id).state
+            check_signer_is_not_drafter(session, step, stored)
             return check_paper_entry_step(session, step, stored).state
 
 
-def check_paper_entry_step(session: Session, step: Step[Decision], stored: DecisionRow) -> Step[Decision]:
+def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
     """Check a paper entry, its correction or annulment, and return the step to record; others pass as is."""
-    tag, before = step.entry.tag, stored.state
+    tag = step.entry.tag
     if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
         changes = list_changes_to_grants(session, before.refers_to or before.id)
         others = (change for change in changes if change.id != before.id)
@@ -74,9 +74,8 @@ def check_paper_entry_step(session: Session, step: Step[Decision], stored: Decis
     if tag == ISSUED_ON_PAPER:
         _check_not_entered_by_drafter(session, step)
     if after.dated_on != before.dated_on:
-        prints.check_signing_date_order(
-            get_decision_date(after), stored.drafted_at, list_changes_to_grants(session, after.id)
-        )
+        drafted_at = session.scalars(select(DecisionRow.drafted_at).filter_by(id=after.id)).one()
+        prints.check_signing_date_order(get_decision_date(after), drafted_at, list_changes_to_grants(session, after.id))
         if tag == ENTRY_CORRECTED:
             prints.check_submission_before_answers(after, list_decision_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:

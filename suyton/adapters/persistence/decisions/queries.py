@@ -55,7 +55,6 @@ class DecisionLine:
 
 def record_decision_files(session: Session, decision: Decision) -> None:
     """Record the hashes of a decision's files. Those of earlier renderings stay recorded."""
-    session.flush()
     for stage, file in map_files_by_stage(decision).items():
         if file is not None:
             insert_if_absent(session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from sqlalchemy import bindparam, exists, select
+from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision, read_placing_progress
@@ -58,6 +58,18 @@ class ProgressQueries(Queries):
                 for case_type, row in _ROWS.items()
                 for case_id in session.scalars(select(row.id).where(~row.is_closed).order_by(row.id))
             )
+
+    def count_open_cases(self) -> int:
+        counts = (select(func.count()).select_from(row).where(~row.is_closed) for row in _ROWS.values())
+        return sum(self._list_values(one)[0] for one in counts)
+
+    def map_open_case_stages(self) -> dict[str, str]:
+        """Return the stage of each open case, by its chain."""
+        return {
+            f"{case_type}:{case_id}": stage
+            for case_type, row in _ROWS.items()
+            for case_id, stage in self._fetch_rows(select(row.id, row.state["stage"].as_string()).where(~row.is_closed))
+        }
 
     def list_voting_chains(self) -> tuple[str, ...]:
         """List the rounds and sittings whose vote is open, or is being counted."""

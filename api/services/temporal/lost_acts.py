@@ -1,0 +1,45 @@
+"""Finds acts that were written to the audit log just before a crash, and that Temporal never recorded."""
+
+from datetime import datetime
+from functools import partial
+
+from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError
+
+from api.services.temporal.errors import NotRunning, propagate_cancellation, translate_workflow_not_found
+from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.temporal.connection import RPC_LIMIT
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Entry
+from suyton.domain.authority import SYSTEM_ACTOR
+from workflows.base.ids import is_workflow_case_chain
+
+
+async def list_cases_with_unknown_act(
+    records: CaseQueries, client: Client, since: datetime, until: datetime
+) -> list[str]:
+    """List the cases whose last act in this period their latest run does not know. An earlier run may have done it."""
+    entries = await run_in_threadpool(_list_last_user_acts, records, since, until)
+    return [one.chain for one in entries if not await _is_known_to_temporal(client, one)]
+
+
+def _list_last_user_acts(records: CaseQueries, since: datetime, until: datetime) -> list[Entry]:
+    """List each case's last audit entry if a user made it. Temporal repeats a signal or a timer by itself."""
+    last: dict[str, Entry] = {}
+    for one in iterate_all_items(partial(records.list_audit_entries, HistoryFilter(since=since, before=until))):
+        if is_workflow_case_chain(one.entry.chain):
+            last.setdefault(one.entry.chain, one.entry)
+    return [entry for entry in last.values() if entry.account_id != SYSTEM_ACTOR.account_id]
+
+
+async def _is_known_to_temporal(client: Client, entry: Entry) -> bool:
+    update = client.get_workflow_handle(entry.chain).get_update_handle(entry.key)
+    try:
+        with translate_workflow_not_found(), propagate_cancellation():
+            await update.result(rpc_timeout=RPC_LIMIT)
+    except (WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError):
+        return True  # refused on a retry, or still in progress
+    except NotRunning:
+        return False
+    return True

@@ -1,0 +1,139 @@
+"""Brings Temporal back in line with the database, without an operator.
+
+It finds suspects by calls that need no worker, and `WorkflowRepairer.reconcile` checks each before it acts. That never
+voids a ballot, and terminates only a run whose history Temporal has lost under its worker.
+"""
+
+import asyncio
+import logging
+from datetime import UTC, datetime, timedelta
+
+from sqlalchemy.exc import SQLAlchemyError
+from temporalio.client import Client
+
+from api.services.periodic_task import PeriodicTask
+from api.services.temporal.errors import translate_temporal_errors
+from api.services.temporal.lost_acts import list_cases_with_unknown_act
+from api.services.temporal.repairs import REPAIRABLE_GAPS, Gap, WorkflowRepairer
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.temporal.connection import RPC_LIMIT
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.errors import TemporalUnavailable
+from workflows.base.search_attributes import STAGE
+from workflows.schedules import list_missing_schedules, register_attributes_and_schedules
+
+LISTING_INTERVAL = timedelta(minutes=5)
+"""Listing every running workflow is the costly part. In between, the reconciler only counts them."""
+SETTLED_AFTER = timedelta(minutes=1)
+"""By then an act is confirmed or lost: a local activity may take 15 seconds."""
+LOOKBACK = timedelta(days=1)
+"""After a start or a fault, the acts of a whole day are checked: the service may have been down overnight."""
+CASES_AT_ONCE = 4
+"""Each waits for its worker's answer, so that a user's act never queues behind more than these."""
+RUNNING_CASES = (
+    'ExecutionStatus = "Running" AND WorkflowType IN '
+    '("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
+)
+
+log = logging.getLogger("suyton.reconciler")
+
+
+class Reconciler(PeriodicTask):
+    """Starts missing runs, signals those that are behind, and restores the schedules."""
+
+    name = "reconciler"
+    pause_seconds = 15.0
+
+    def __init__(
+        self, database: Database, client: Client, repairs: WorkflowRepairer, *, tells_portal: bool = False
+    ) -> None:
+        super().__init__()
+        self._database, self._client, self._repairs = database, client, repairs
+        self._tells_portal = tells_portal
+        self._suspects: dict[str, None] = {}
+        """The cases that are still to be checked, or whose last check left a gap."""
+        self._stuck: set[str] = set()
+        self._has_found_gap = False
+        self._is_in_doubt = True
+        """Whether this is the first pass, or the last one failed or closed a gap. Then more may be wrong."""
+        self._listed_at = self._acts_checked_until = datetime.now(UTC)
+        self._open_cases = 0
+
+    @property
+    def cases_left(self) -> int:
+        """How many cases it has yet to bring in line. Suspects count only once one of them has proved wrong."""
+        return len(self._suspects) - len(self._stuck) if self._has_found_gap else 0
+
+    @property
+    def stuck_cases(self) -> tuple[str, ...]:
+        """The cases that need an operator."""
+        return tuple(sorted(self._stuck))
+
+    async def run_once(self) -> None:
+        await self.reconcile(datetime.now(UTC))
+
+    async def reconcile(self, now: datetime) -> None:
+        is_thorough, self._is_in_doubt = self._is_in_doubt, True
+        if await self._are_runs_missing() or is_thorough or now >= self._listed_at + LISTING_INTERVAL:
+            await self._restore_schedules()
+            self._suspects |= dict.fromkeys(await self._list_cases_at_other_stage())
+            self._listed_at = now
+        since, until = self._acts_checked_until, now - SETTLED_AFTER
+        if is_thorough:
+            since = min(since, until - LOOKBACK)
+        unknown = await list_cases_with_unknown_act(self._database.records, self._client, since, until)
+        self._suspects |= dict.fromkeys(unknown)
+        self._acts_checked_until = until
+        self._is_in_doubt = await self._reconcile_suspects()
+
+    async def _are_runs_missing(self) -> bool:
+        before, self._open_cases = self._open_cases, await run_in_threadpool(self._database.progress.count_open_cases)
+        running = await self._client.count_workflows(RUNNING_CASES, rpc_timeout=RPC_LIMIT)
+        return running.count < min(before, self._open_cases)  # Temporal counts a new run only after a moment
+
+    async def _restore_schedules(self) -> None:
+        """Register the schedules if one is missing, and with them the search attributes, which new runs need."""
+        if missing := await list_missing_schedules(self._client, tells_portal=self._tells_portal):
+            log.info("schedules.restoring", extra={"missing": " ".join(missing)})
+            await register_attributes_and_schedules(self._client, tells_portal=self._tells_portal)
+
+    async def _list_cases_at_other_stage(self) -> list[str]:
+        """List the cases that are open without a run, closed with one, or at another stage than their run."""
+        stored = await run_in_threadpool(self._database.progress.map_open_case_stages)
+        running = {
+            run.id: run.typed_search_attributes.get(STAGE) or stored.get(run.id, "")  # a namespace may lack `Stage`
+            async for run in self._client.list_workflows(RUNNING_CASES, rpc_timeout=RPC_LIMIT)
+        }
+        differing = {chain for chain, _ in stored.items() ^ running.items()}
+        # Rounds, sittings and decisions come first, because many nominations wait for each.
+        return sorted(differing, key=lambda chain: (chain.startswith("nomination:"), chain))
+
+    async def _reconcile_suspects(self) -> bool:
+        """Return whether a gap was closed."""
+        chains, closed = list(self._suspects), list[bool]()
+        for start in range(0, len(chains), CASES_AT_ONCE):
+            closed += await asyncio.gather(*map(self._reconcile_case, chains[start : start + CASES_AT_ONCE]))
+        self._has_found_gap = len(self._suspects) > len(self._stuck)
+        return any(closed)
+
+    async def _reconcile_case(self, chain: str) -> bool:
+        """Return whether it had a gap that is now closed. An outage ends the whole pass."""
+        try:
+            with translate_temporal_errors():
+                found = left = await self._repairs.reconcile(chain)
+                if found and found.gap in REPAIRABLE_GAPS:
+                    self._has_found_gap = True
+                    left = await self._repairs.find_sync_gap(chain)
+        except (TemporalUnavailable, SQLAlchemyError):
+            raise
+        except Exception as error:  # such as missing rules; one case must not hold up the others
+            if chain not in self._stuck:
+                log.warning("case.not_reconciled", extra={"chain": chain, "error": type(error).__name__})
+            self._stuck.add(chain)
+            return False
+        self._stuck.discard(chain)
+        if left is None:
+            self._suspects.pop(chain, None)
+        elif left is found and left.gap is not Gap.BUSY:
+            self._stuck.add(chain)
+        return found is not None and left is None

@@ -1,0 +1,78 @@
+"""Measure how long the API takes to rebuild the workflows of many open cases, and how users' acts fare meanwhile.
+
+The cases are only recorded in the database, so the service starts as it would after Temporal was emptied.
+"""
+
+import asyncio
+import time
+from collections.abc import Iterator
+from statistics import median
+
+import httpx
+import uvloop
+
+from bench.december.fill import Proposals, upload_dossier
+from bench.december.installation import Installation, installed
+from bench.december.run import CASES
+from bench.measuring import MACHINE, row, seconds_of, temporary_home
+from bench.world import World, running_service
+from suyton.adapters.persistence.database import Database
+from suyton.demo.player import StoryPlayer
+from suyton.demo.site import Site
+from suyton.demo.stories import council_story
+from suyton.settings import Settings
+from tests.factories.postgres_cluster import QUICK
+from tests.factories.workload import PASSWORD
+
+ACT_EVERY_SECONDS = 2
+ACTS_AFTERWARDS = 10
+
+
+def _is_healing(base_url: str) -> bool:
+    troubles = httpx.get(f"{base_url}/health/ready", timeout=60).json()["troubles"]
+    return any(one["code"] == "workflows_healing" for one in troubles)
+
+
+def _act_while_healing(world: World, ids: Iterator[str]) -> list[str]:
+    """Pass one appraisal after another, and return the table. An act that fails ends the measurement."""
+    began = time.monotonic()
+    with Site(world.base_url, PASSWORD) as site:
+        player = StoryPlayer(site, "healing", lambda _: None)
+
+        def time_next_act() -> float:
+            time.sleep(ACT_EVERY_SECONDS)
+            return 1000 * seconds_of(lambda: council_story.pass_appraisal(player, next(ids)))
+
+        time_next_act()  # it signs in, and compiles its SQL statements
+        while not _is_healing(world.base_url):
+            time.sleep(1)
+        during = [time_next_act()]
+        while _is_healing(world.base_url):
+            during.append(time_next_act())
+        healed_in = time.monotonic() - began
+        after = [time_next_act() for _ in range(ACTS_AFTERWARDS)]
+    return [
+        row("seconds until healed", healed_in),
+        row("", "meanwhile", "afterwards"),
+        row("acts", len(during), len(after)),
+        row("ms an act, median", median(during), median(after)),
+        row("  slowest", max(during), max(after)),
+    ]
+
+
+async def _measure(installation: Installation, count: int) -> None:
+    home, environ = installation.home, installation.environ
+    async with running_service(home, environ) as world:
+        settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
+        dossier = upload_dossier(world.base_url)
+    with Database.connect(settings.database_url) as database:
+        proposals = Proposals(settings, database, dossier)
+        ids = [proposals.record(number).nomination.id for number in range(count)]
+    async with running_service(home, environ) as world:
+        lines = await asyncio.to_thread(_act_while_healing, world, iter(ids))
+    print(f"{MACHINE}; {count} open cases without a workflow\n", *lines, sep="\n")
+
+
+def report(count: int = CASES) -> None:
+    with temporary_home() as home, installed(home, QUICK) as installation:
+        uvloop.run(_measure(installation, count))

@@ -1,0 +1,65 @@
+"""Temporal is emptied under a running service, and nobody acts."""
+
+import asyncio
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+
+import httpx
+import pytest
+from temporalio.client import Client, RPCError
+
+from api.services.temporal.reconciler import RUNNING_CASES
+from suyton.demo.player import StoryPlayer
+from suyton.demo.site import Site
+from suyton.demo.stories import bloc_story
+from suyton.demo.stories.second_round import ECONOMY
+from tests.faults.test_restored import ROUND, cast, up_to_the_first_paper
+from tests.fixtures.province import PASSWORD
+from tests.support.not_run import needs_postgresql
+from workflows.schedules import list_missing_schedules
+
+pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
+
+
+def wait_until_healed(machine, open_cases):
+    async def is_healed():
+        client = await Client.connect(machine.temporal_address)
+        running = await client.count_workflows(RUNNING_CASES)
+        return running.count == open_cases and not await list_missing_schedules(client, tells_portal=False)
+
+    give_up_at = time.monotonic() + 600
+    with ThreadPoolExecutor(1) as thread:  # this one has the session's event loop
+        while True:
+            with suppress(RuntimeError, RPCError):  # Temporal is still starting
+                if thread.submit(asyncio.run, is_healed()).result():
+                    return
+            assert time.monotonic() < give_up_at
+            time.sleep(1)
+
+
+@needs_postgresql
+@pytest.mark.timeout(900)
+def test_every_workflow_and_schedule_comes_back_and_the_open_ballot_is_counted(postgres_machine):
+    machine = postgres_machine
+    with Site(machine.base_url, PASSWORD) as service, machine.database() as database:
+        player = StoryPlayer(service, "emptied", lambda line: None)
+        bloc_story.open_round(player, ECONOMY)
+        bloc_story.submit_all_nominations(player, ECONOMY)
+        up_to_the_first_paper(player)
+        keys_away = machine.keys_folder.rename(machine.folder / "unmounted")
+        machine.kill("temporal")
+        for file in machine.folder.glob("temporal.db*"):
+            file.unlink()
+        machine.start_temporal()
+        wait_until_healed(machine, database.progress.count_open_cases())
+        keys_away.rename(machine.keys_folder)
+        status, output = machine.run("doctor")
+        assert (status, "✓ Workflows" in output) == (0, True), output
+        troubles = httpx.get(f"{machine.base_url}/health/ready").json()["troubles"]
+        assert [one for one in troubles if one["code"].startswith("workflows")] == []
+        for place in range(1, len(ECONOMY.candidates)):
+            cast(player, place)
+        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND, {"balloting"})
+        assert (ended["stage"], ended["tally"]["cast"]) == ("counted", len(ECONOMY.candidates))
+    machine.assert_invariants_hold()
