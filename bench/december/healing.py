@@ -74,5 +74,7 @@ async def _measure(installation: Installation, count: int) -> None:
 
 
 def report(count: int = CASES) -> None:
-    with temporary_home() as home, installed(home, QUICK) as installation:
-        uvloop.run(_measure(installation, count))
+    with temporary_home() as home:
+        home.chmod(0o755)  # under root, PostgreSQL runs as another user
+        with installed(home, QUICK) as installation:
+            uvloop.run(_measure(installation, count))

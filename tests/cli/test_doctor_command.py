@@ -156,7 +156,11 @@ def test_warnings_alone_exit_with_0_and_the_api_adds_only_its_own(home, doctor, 
 
 @pytest.mark.parametrize(
     ("gap", "status", "advice"),
-    [(Gap.GONE, 1, "`suyton repair`;"), (Gap.AHEAD, 1, "`suyton restore"), (Gap.SILENT, 2, "workers' log")],
+    [
+        (Gap.GONE, 1, "rebuilds them from the database by itself"),
+        (Gap.AHEAD, 1, "`suyton restore"),
+        (Gap.SILENT, 2, "workers' log"),
+    ],
 )
 def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, workflow_gaps, gap, status, advice):
     workflow_gaps += [CaseGap(f"nomination:{number}", gap, 1) for number in range(12)]

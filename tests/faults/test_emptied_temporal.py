@@ -14,7 +14,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
-from tests.faults.test_restored import ROUND, cast, up_to_the_first_paper
+from tests.faults.bloc_vote import ROUND, cast, up_to_the_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.not_run import needs_postgresql
 from workflows.schedules import list_missing_schedules

@@ -10,14 +10,13 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
+from tests.faults.bloc_vote import ROUND, cast, up_to_the_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
-ROUND = f"/rounds/{ECONOMY.id}"
-BALLOT = f"{ECONOMY.id}.b1"
 PARTS = ("api", "worker", "temporal")
 
 
@@ -62,15 +61,6 @@ def while_working(work: Callable[[], None], machine: Machine, backups: Path) -> 
     assert status == 0, output
 
 
-def up_to_the_first_paper(player: StoryPlayer) -> None:
-    bloc_story.submit_and_check_scores(player, ECONOMY)
-    bloc_story.adopt_checked_scores(player, ECONOMY)
-    closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
-    player.perform_act(ECONOMY.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
-    assert player.site.get_or_sign_in_user(ECONOMY.leader_login).fetch_json(f"/ballots/{BALLOT}")
-    cast(player, 0)
-
-
 def restore_backup(machine: Machine, taken: Path) -> None:
     """Restore as docs/the-service-is-down.md instructs an operator."""
     for part in PARTS:
@@ -83,9 +73,3 @@ def restore_backup(machine: Machine, taken: Path) -> None:
     machine.await_temporal()
     status, output = machine.run("repair")
     assert status == 0, output
-
-
-def cast(player: StoryPlayer, place: int) -> None:
-    paper = bloc_story.build_scripted_voter_choices(ECONOMY, place)
-    voter = ECONOMY.candidates[place].unit_id
-    player.perform_act(voter, f"/ballots/{BALLOT}/papers", f"paper:{voter}", {"choices": paper}, "")

@@ -18,8 +18,7 @@ from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST
 from tests.support.waiting import wait_until
 from tests.workflows.office_steps import count_notices
-from tests.workflows.recovery.rebuilding import rebuild
-from tests.workflows.recovery.test_restarted_cases import lose, restart_late
+from tests.workflows.recovery.rebuilding import lose, rebuild, restart_late
 from workflows.messages import ResumeRequest
 from workflows.nomination import NominationWorkflow
 

@@ -20,7 +20,7 @@ from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
-from tests.workflows.recovery.test_restarted_cases import _connection, lose
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose
 from worker import WORKFLOWS
 from workflows.base.case_workflow import CaseWorkflow
 from workflows.compatibility import RELEASED_NAMES
@@ -184,10 +184,10 @@ async def test_a_completed_run_whose_acts_the_database_has_lost_is_left_to_the_o
 ):
     case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
     with closing(sqlite3.connect(tmp_path / "older.sqlite")) as older:
-        _connection(office.database).backup(older)
+        get_sqlite_connection(office.database).backup(older)
         await office.withdraw(case.id)
         await office.wait_for_workflow_end(case.id)
-        older.backup(_connection(office.database))
+        older.backup(get_sqlite_connection(office.database))
     if not answers:
         monkeypatch.setattr("api.services.temporal.repairs._query_workflow_progress", AsyncMock(return_value=None))
     await wait_until_listed(office, running=0)

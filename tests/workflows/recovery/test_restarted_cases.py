@@ -40,6 +40,7 @@ from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.office_steps import count_notices, withdraw
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose, restart_late
 
 pytestmark = pytest.mark.slow
 
@@ -49,13 +50,6 @@ async def dev_server() -> AsyncIterator[WorkflowEnvironment]:
     """One of its own: whoever compares asks every case, and those of other tests answer nobody."""
     async with running_dev_server() as environment:
         yield environment
-
-
-async def lose(office: Office, *chains: str) -> None:
-    """End these workflows, or all that this office's cases still have."""
-    for chain in chains or office.database.progress.list_open_case_chains():
-        await office.client.get_workflow_handle(chain).terminate("lost")
-        office.started[chain] = chain
 
 
 async def list_out_of_sync(office: Office) -> list[CaseGap]:
@@ -159,9 +153,9 @@ async def test_a_case_of_which_the_database_has_lost_acts_is_reported_and_left_a
     await office.open_round()
     older = tmp_path / "older.sqlite"
     with closing(sqlite3.connect(older)) as older_db:
-        _connection(office.database).backup(older_db)
+        get_sqlite_connection(office.database).backup(older_db)
         await office.score_units()
-        older_db.backup(_connection(office.database))
+        older_db.backup(get_sqlite_connection(office.database))
     (found,) = await list_out_of_sync(office)
     assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
     assert found.known > found.registered
@@ -246,21 +240,6 @@ async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office)
     assert await going == "withdrawn"
     await office.sign_and_issue(drafted)
     await office.wait_for_stage(staying, "awarded")
-
-
-def _connection(database: Database) -> sqlite3.Connection:
-    connection = database.engine.raw_connection().driver_connection
-    assert isinstance(connection, sqlite3.Connection)
-    return connection
-
-
-async def restart_late(office: Office, chain: str, delay: timedelta) -> None:
-    """Lose a case, and restart it only after a while."""
-    handle = office.client.get_workflow_handle(chain)
-    await handle.query("known")  # between its tasks: see close() of tests.fixtures.offices
-    await handle.terminate("lost")
-    await office.environment.sleep(delay)
-    await office.repairs.restart_workflows([CaseGap(chain, Gap.GONE, 1)])
 
 
 async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(time_skipping, sqlite_database):
