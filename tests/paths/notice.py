@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
+from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement, Withdraw
 from tests.paths import over_time
 from tests.support.case_driver import FIRST
 from tests.support.office import Office
@@ -33,3 +33,14 @@ async def reminded_in_one_transaction(office: Office) -> None:
     await office.environment.sleep(timedelta(days=31))
     for unit in office.officers:
         assert await office.count_notices(unit) == {"scores_reminder": 1, "scores_overdue": 1}
+
+
+@over_time
+async def ended_before_its_timer(office: Office) -> None:
+    """The withdrawal is only in the database. At its first timer the run finds that, and reminds nobody."""
+    case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
+    await office.record_without_workflow(case, Withdraw(office.officer(case.unit_id), "Rút"))
+    await office.environment.sleep(timedelta(days=120))
+    await office.wait_for_workflow_end(case.id)
+    notices = await office.count_notices(office.standing)
+    assert (notices["nomination_reminder"], notices["nomination_overdue"]) == (0, 0)
