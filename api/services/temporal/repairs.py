@@ -294,7 +294,7 @@ class WorkflowRepairer:
             await self.restart_workflows([found])
             return
         log.warning("workflow.catching_up", extra={"chain": found.chain})
-        await send_signal(self._client, found.chain, RecoverableWorkflow.catch_up, UnknownAct())
+        await send_signal(self._client, found.chain, RecoverableWorkflow.catch_up, UnknownAct(key=""))
         await self.find_sync_gap(found.chain)  # which gives it time, so that no act is validated on the old state
 
     async def restart_workflows(self, gaps: Iterable[CaseGap]) -> None:
