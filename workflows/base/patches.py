@@ -26,8 +26,9 @@ FIRST_PLACES_LEAD = "let-the-first-places-lead"
 CATCHES_UP = "catch-up-before-trusting-the-run"
 """Before it, a run trusted its state at a timer, after a signal without a message, and for an act that it wrote again.
 
-It is checked only at those moments, so it also reaches running cases, and costs an ordinary act nothing. After a wrong
-False the run keeps the old behaviour, and the API's reconciler makes it catch up.
+It also did not publish an outcome that it had reloaded. The patch is checked only at those moments, so it reaches
+running cases, and costs an ordinary act nothing. After a wrong False the run keeps the old behaviour, and the API's
+reconciler makes it catch up.
 """
 
 

@@ -28,6 +28,8 @@ SETTLED_AFTER = timedelta(minutes=1)
 """By then an act is confirmed or lost: a local activity may take 15 seconds."""
 LOOKBACK = timedelta(days=1)
 """After a start or a fault, the acts of a whole day are checked: the service may have been down overnight."""
+STUCK_AFTER = timedelta(minutes=5)
+"""A gap that lasts this long is no longer put down to a slow worker."""
 CASES_AT_ONCE = 4
 """Each waits for its worker's answer, so that a user's act never queues behind more than these."""
 RUNNING_CASES = (
@@ -52,6 +54,7 @@ class Reconciler(PeriodicTask):
         self._tells_portal = tells_portal
         self._suspects: dict[str, None] = {}
         """The cases that are still to be checked, or whose last check left a gap."""
+        self._failing_since: dict[str, datetime] = {}
         self._stuck: set[str] = set()
         self._has_found_gap = False
         self._is_in_doubt = True
@@ -127,13 +130,19 @@ class Reconciler(PeriodicTask):
         except (TemporalUnavailable, SQLAlchemyError):
             raise
         except Exception as error:  # such as missing rules; one case must not hold up the others
-            if chain not in self._stuck:
+            if chain not in self._failing_since:
                 log.warning("case.not_reconciled", extra={"chain": chain, "error": type(error).__name__})
-            self._stuck.add(chain)
+            self._note_failure(chain, needs_decision=False)
             return False
+        if left is not None:
+            self._note_failure(chain, needs_decision=left.gap in {Gap.AHEAD, Gap.CASE_LOST})
+            return False
+        self._suspects.pop(chain, None)
+        self._failing_since.pop(chain, None)
         self._stuck.discard(chain)
-        if left is None:
-            self._suspects.pop(chain, None)
-        elif left is found and left.gap is not Gap.BUSY:
+        return found is not None
+
+    def _note_failure(self, chain: str, *, needs_decision: bool) -> None:
+        now = datetime.now(UTC)
+        if now >= self._failing_since.setdefault(chain, now) + STUCK_AFTER or needs_decision:
             self._stuck.add(chain)
-        return found is not None and left is None

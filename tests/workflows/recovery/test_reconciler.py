@@ -4,7 +4,7 @@ import asyncio
 import re
 import sqlite3
 from contextlib import closing
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from unittest.mock import AsyncMock
 
 import pytest
@@ -23,6 +23,7 @@ from tests.support.waiting import wait_until
 from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose
 from worker import WORKFLOWS
 from workflows.base.case_workflow import CaseWorkflow
+from workflows.base.search_attributes import STAGE
 from workflows.compatibility import RELEASED_NAMES
 from workflows.nomination import NominationWorkflow
 from workflows.schedules import list_missing_schedules
@@ -108,7 +109,7 @@ async def test_readiness_counts_the_cases_that_are_left_to_heal(office, repairs,
     assert await list_troubles(office, reconciler, tmp_path) == {}
 
 
-async def test_a_case_that_cannot_be_started_is_reported_and_holds_up_no_other(
+async def test_a_case_that_cannot_be_started_is_reported_after_a_while_and_holds_up_no_other(
     office, repairs, reconciler, tmp_path, monkeypatch
 ):
     broken, sound = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
@@ -123,6 +124,9 @@ async def test_a_case_that_cannot_be_started_is_reported_and_holds_up_no_other(
 
     with monkeypatch.context() as patches:
         patches.setattr(repairs, "_rebuild_workflow_input", fail_for_one)
+        await reconciler.run_once()
+        assert await list_troubles(office, reconciler, tmp_path) == {"workflows_healing": {"count": 1}}
+        patches.setattr("api.services.temporal.reconciler.STUCK_AFTER", timedelta())
         await reconciler.run_once()
     assert (reconciler.stuck_cases, await office.repairs.find_sync_gap(sound)) == ((broken,), None)
     assert await list_troubles(office, reconciler, tmp_path) == {"workflows_stuck": {"count": 1}}
@@ -160,12 +164,27 @@ async def test_an_act_within_a_stage_that_was_lost_during_an_outage_is_found_aft
     assert await office.repairs.find_sync_gap(case.chain) is None
 
 
-async def test_the_run_of_a_closed_case_ends(office, reconciler):
+async def test_the_run_of_a_closed_case_ends_and_shows_its_outcome_in_temporal(office, reconciler):
     case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
+    await lose(office)
+    await wait_until_listed(office, running=0)
+    await reconciler.run_once()  # the new run has the search attribute `Stage`
     await office.record_without_workflow(case, Withdraw(office.officer(case.unit_id), "Rút"))
     await wait_until_listed(office, running=1)
     await reconciler.run_once()
-    await office.wait_for_workflow_end(case.id)
+    run = office.client.get_workflow_handle(case.chain)
+    ended = await wait_until(run.describe, lambda one: one.status is WorkflowExecutionStatus.COMPLETED)
+    assert ended.typed_search_attributes[STAGE] == "withdrawn"
+
+
+async def test_a_run_whose_worker_is_slow_is_not_reported_as_stuck(office, reconciler, tmp_path, monkeypatch):
+    await office.create_nomination_at("in_appraisal")
+    await lose(office)
+    await wait_until_listed(office, running=0)
+    monkeypatch.setattr("api.services.temporal.repairs._query_workflow_progress", AsyncMock(return_value=None))
+    await reconciler.run_once()
+    await reconciler.run_once()
+    assert await list_troubles(office, reconciler, tmp_path) == {"workflows_healing": {"count": 1}}
 
 
 async def test_not_even_a_repair_by_the_register_restarts_a_run_behind_a_rate_limit(office, monkeypatch):
@@ -189,6 +208,7 @@ async def test_a_completed_run_whose_acts_the_database_has_lost_is_left_to_the_o
         await office.wait_for_workflow_end(case.id)
         older.backup(get_sqlite_connection(office.database))
     if not answers:
+        monkeypatch.setattr("api.services.temporal.reconciler.STUCK_AFTER", timedelta())
         monkeypatch.setattr("api.services.temporal.repairs._query_workflow_progress", AsyncMock(return_value=None))
     await wait_until_listed(office, running=0)
     await reconciler.run_once()
