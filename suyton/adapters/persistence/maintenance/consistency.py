@@ -171,7 +171,8 @@ def _find_tasks_without_holder(session: Session, now: datetime) -> Iterator[Viol
     everybody = Actor("", "", add_derived_appointments(session, live, partial(read_provinces, session)))
     awaited = select(TaskRow.role, TaskRow.scope_id).filter_by(account_id="").distinct()
     for role, scope_id in sorted(session.execute(awaited)):
-        if not everybody.holds(role, scope_id, now):
+        # An agency may answer by letter, and after its deadline the standing body goes on without it.
+        if role is not Role.AGENCY_OFFICER and not everybody.holds(role, scope_id, now):
             subject, detail = f"role:{role}/{scope_id}", "it has tasks, and nobody holds it"
             yield Violation(Invariant.NO_DEAD_END, subject, detail, remedies.APPOINT)
 

@@ -19,6 +19,7 @@ from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.nomination import without_personal_data
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG
@@ -391,6 +392,13 @@ def test_a_role_with_tasks_and_no_holder_is_listed(awards):
     database.accounts.save_account(Account("hoa", "hoa", "Hoa"), None)
     database.accounts.add_appointment("hoa", Appointment(Role.STANDING_OFFICER, "so-noi-vu", NOW))
     assert list(database.consistency.find_violations()) == []
+
+
+def test_an_agency_that_is_consulted_by_letter_needs_no_account(awards):
+    letter = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, NOW + timedelta(days=9), letter="12/SNV")
+    awards.propose(consultations=(letter,))
+    subjects = [one.subject for one in awards.database.consistency.find_violations()]
+    assert subjects == ["role:standing_officer/so-noi-vu"]
 
 
 @pytest.mark.parametrize(
