@@ -42,6 +42,8 @@ GAP_DESCRIPTIONS = {
 }
 UNREPAIRED_ADVICE = """Restarting the others would lose acts that the database lacks. Restore a later backup of the
 database, or accept the loss: `suyton repair --by-register` restarts them too."""
+SILENT_ADVICE = """If a workflow still does not answer in a minute, read the workers' log and restart the workers.
+If that does not help, `suyton repair --by-register` restarts it from the database."""
 STALLED_ADVICE = """The others are still not in order. Read the workers' log for their ids, then run `suyton repair` again.
 If a workflow stays behind the database, `suyton repair --by-register` restarts it."""
 GAPS_NEEDING_DECISION = frozenset({Gap.AHEAD, Gap.CASE_LOST, Gap.RULES_LOST, Gap.SILENT})
@@ -151,8 +153,10 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
         yield f"{count + len(unrepaired)} cases differ, {count} of them were repaired."
     if ended := sum(one.gap is Gap.CASE_LOST for one in repaired):
         yield f"{ended} workflows were ended, because the database lacks their cases."
-    if kinds & GAPS_NEEDING_DECISION:
+    if (kinds - {Gap.SILENT}) & GAPS_NEEDING_DECISION:
         yield UNREPAIRED_ADVICE
+    elif Gap.SILENT in kinds:
+        yield SILENT_ADVICE
     elif kinds and not dry_run:
         yield STALLED_ADVICE
     yield from (format_console_message("console.ballot_voided", ballot=one) for one in report.void_ballots)

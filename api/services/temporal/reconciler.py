@@ -79,7 +79,7 @@ class Reconciler(PeriodicTask):
         is_thorough, self._is_in_doubt = self._is_in_doubt, True
         if await self._are_runs_missing() or is_thorough or now >= self._listed_at + LISTING_INTERVAL:
             await self._restore_schedules()
-            self._suspects |= dict.fromkeys(await self._list_cases_at_other_stage())
+            self._suspects |= dict.fromkeys(await self._list_cases_at_other_stage(is_thorough))
             self._listed_at = now
         since, until = self._acts_checked_until, now - SETTLED_AFTER
         if is_thorough:
@@ -99,14 +99,18 @@ class Reconciler(PeriodicTask):
         if missing := await list_missing_schedules(self._client, tells_portal=self._tells_portal):
             log.info("schedules.restoring", extra={"missing": " ".join(missing)})
             await register_attributes_and_schedules(self._client, tells_portal=self._tells_portal)
+        await self._repairs.starts.recheck_attributes(are_new=bool(missing))
 
-    async def _list_cases_at_other_stage(self) -> list[str]:
+    async def _list_cases_at_other_stage(self, is_thorough: bool) -> list[str]:
         """List the cases that are open without a run, closed with one, or at another stage than their run."""
         stored = await run_in_threadpool(self._database.progress.map_open_case_stages)
         running = {
-            run.id: run.typed_search_attributes.get(STAGE) or stored.get(run.id, "")  # a namespace may lack `Stage`
+            run.id: run.typed_search_attributes.get(STAGE, "")
             async for run in self._client.list_workflows(RUNNING_CASES, rpc_timeout=RPC_LIMIT)
         }
+        # Only a worker knows the stage of a run without `Stage`. In a namespace that lacks it, that is too much work.
+        if not (is_thorough and any(running.values())):
+            running = {chain: stage or stored.get(chain, "") for chain, stage in running.items()}
         differing = {chain for chain, _ in stored.items() ^ running.items()}
         # Rounds, sittings and decisions come first, because many nominations wait for each.
         return sorted(differing, key=lambda chain: (chain.startswith("nomination:"), chain))

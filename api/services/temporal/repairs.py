@@ -124,7 +124,7 @@ class WorkflowRepairer:
         self._messages = database.messages
         self._rulebooks = rulebooks
         self._task_queue = task_queue
-        self._starts = StartOptionsBuilder(client, task_queue)
+        self.starts = StartOptionsBuilder(client, task_queue)
 
     # --- what differs --------------------------------------------------------------------------
 
@@ -332,7 +332,7 @@ class WorkflowRepairer:
                 rpc_timeout=RPC_LIMIT,
             )
 
-        await self._starts.start_with_options(chain, case, start_with_signal)
+        await self.starts.start_with_options(chain, case, start_with_signal)
 
     def _rebuild_workflow_input(self, chain: str) -> AnyCase:
         """Rebuild the input that the workflow would have passed to continue-as-new."""

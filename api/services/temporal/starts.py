@@ -32,6 +32,8 @@ ATTRIBUTE_MISSING_STATUSES = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIM
 """The namespace lacks the search attribute, or a test server has no search at all."""
 RECHECK_SECONDS = 60
 """How long a missing attribute is cached: the server rate-limits these queries."""
+NEW_ATTRIBUTES_WITHIN_SECONDS = 20
+"""A cluster takes a moment until all its servers know a new search attribute."""
 
 T = TypeVar("T")
 
@@ -114,12 +116,27 @@ class StartOptionsBuilder:
             static_summary=build_workflow_title(case),
         )
 
-    async def _build_search_attributes(self, chain: str, case: AnyCase) -> TypedSearchAttributes:
-        """Build only the search attributes that the namespace has, because it rejects any others."""
+    async def recheck_attributes(self, *, are_new: bool) -> None:
+        """Check again before many starts, because a run never gains an attribute later. Wait for new ones."""
+        until = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
+        if are_new:
+            self._known.clear()
+        while True:
+            self._recheck_at = 0.0
+            await self._check_attributes_if_due()
+            if len(self._known) == len(SEARCH_ATTRIBUTES) or monotonic() >= until:
+                return
+            await asyncio.sleep(1)
+
+    async def _check_attributes_if_due(self) -> None:
         if len(self._known) < len(SEARCH_ATTRIBUTES) and monotonic() >= self._recheck_at:
             if self._check is None or self._check.done():
                 self._check = asyncio.create_task(self._probe_missing_attributes())
             await asyncio.shield(self._check)  # concurrent starts share one check
+
+    async def _build_search_attributes(self, chain: str, case: AnyCase) -> TypedSearchAttributes:
+        """Build only the search attributes that the namespace has, because it rejects any others."""
+        await self._check_attributes_if_due()
         pairs = build_search_attributes(chain, case)
         return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known])
 

@@ -12,9 +12,10 @@ from temporalio.client import RPCError, WorkflowExecutionStatus, WorkflowHandle
 from temporalio.service import RPCStatusCode
 
 from api.services.background.service_health import ServiceHealth
-from api.services.temporal.full_repair import repair_all
+from api.services.temporal.full_repair import RepairReport, repair_all
 from api.services.temporal.reconciler import RUNNING_CASES, SETTLED_AFTER, Reconciler
-from api.services.temporal.repairs import Gap
+from api.services.temporal.repairs import CaseGap, Gap
+from suyton.cli.repair import format_repair_report
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
@@ -77,6 +78,27 @@ async def test_lost_workflows_and_schedules_come_back_and_a_ballot_without_its_k
 def test_the_listing_asks_for_every_type_of_case_by_its_name_in_temporal():
     names = {RELEASED_NAMES.get(one.__name__, one.__name__) for one in WORKFLOWS if issubclass(one, CaseWorkflow)}
     assert set(re.findall(r'"(\w+Workflow)"', RUNNING_CASES)) == names
+
+
+async def test_rebuilt_runs_get_their_search_attributes_also_if_an_act_came_first(office, repairs, reconciler):
+    first, second = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
+    await lose(office)
+    await repairs.restart_if_lost(first)  # as an act does, while the namespace has no attributes yet
+    await wait_until_listed(office, running=1)
+    await reconciler.run_once()
+    rebuilt = await office.client.get_workflow_handle(second).describe()
+    assert rebuilt.typed_search_attributes.get(STAGE) == "in_appraisal"
+
+
+async def test_after_a_start_a_run_without_its_stage_attribute_is_asked(office, repairs, reconciler):
+    unmarked, other = (office.get_nomination(one) for one in await office.create_nominations_at(2, "in_appraisal"))
+    await lose(office, other.chain)
+    await office.record_without_workflow(unmarked, PassAppraisal(office.standing, "Đủ hồ sơ"))
+    await wait_until_listed(office, running=1)
+    await reconciler.run_once()  # the other case's new run shows that the namespace has the attribute
+    await wait_until_listed(office, running=2)
+    await reconciler.run_once()
+    assert await repairs.find_sync_gap(unmarked.chain) is None
 
 
 async def test_a_missing_run_is_started_in_the_next_pass_and_not_only_at_the_next_listing(office, reconciler):
@@ -214,3 +236,10 @@ async def test_a_completed_run_whose_acts_the_database_has_lost_is_left_to_the_o
     await reconciler.run_once()
     run = await office.client.get_workflow_handle(case.chain).describe()
     assert (run.status, reconciler.stuck_cases) == (WorkflowExecutionStatus.COMPLETED, (case.chain,))
+
+
+@pytest.mark.parametrize(("gap", "advises_restore"), [(Gap.SILENT, False), (Gap.AHEAD, True)])
+def test_repair_advises_a_restore_only_if_the_database_has_lost_acts(gap, advises_restore):
+    gaps = (CaseGap("decision:d-1", gap, 1),)
+    printed = "\n".join(format_repair_report(RepairReport(gaps, gaps), dry_run=False))
+    assert ("Restore a later backup" in printed, "--by-register" in printed) == (advises_restore, True)
