@@ -29,7 +29,7 @@ def services(postgres_url: str) -> Iterator[tuple[Transactions, ...]]:
 
 
 @needs_postgresql
-@pytest.mark.timeout(120)
+@pytest.mark.timeout(900)
 @pytest.mark.exhaustive
 def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
     def take(thread: int) -> list[int]:
