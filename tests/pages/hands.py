@@ -40,6 +40,7 @@ class Hand:
     async def follow(self, name: str) -> None:
         """Follow the first link of this name in the page's body."""
         await self.page.get_by_role("main").get_by_role("link", name=name).first.click()
+        await self.page.wait_for_load_state()  # its scripts may still unfold a form
 
     async def do(self, act: str, fields: Mapping[str, str] | None = None) -> None:
         """Unfold the form of ``act``, fill it in, submit it, and expect a receipt."""

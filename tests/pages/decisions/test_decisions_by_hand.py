@@ -4,8 +4,6 @@ Two units put sudden achievements forward; there is no ballot. The signer leaves
 later decisions put a name right and take the award back with its money.
 """
 
-from datetime import UTC, datetime
-
 import pytest
 from playwright.async_api import Browser
 
@@ -16,7 +14,6 @@ from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive
 
-YEAR = datetime.now(UTC).year
 UNITS = {"so-y-te": "Sở Y tế", "so-khoa-hoc": "Sở Khoa học và Công nghệ"}
 
 
@@ -37,10 +34,11 @@ async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, 
 
 async def appraise(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, "so-noi-vu") as officer:
-        await officer.open("/nominations?year=" + str(YEAR))
+        await officer.open("/nominations?stage=in_appraisal")
         urls = [
             await link.get_attribute("href") for link in await officer.page.locator('main a[href*="lu-quet-"]').all()
         ]
+        assert len(set(urls)) == len(UNITS)
         for url in filter(None, urls):
             await officer.open(url)
             await officer.do("pass_appraisal", {"remark": "Đủ hồ sơ"})
