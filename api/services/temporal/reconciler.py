@@ -58,18 +58,18 @@ class Reconciler(PeriodicTask):
         self._stuck: set[str] = set()
         self._has_found_gap = False
         self._is_in_doubt = True
-        """Whether this is the first pass, or the last one failed or closed a gap. Then more may be wrong."""
+        """True at the start, and after a pass that failed or closed a gap. The next pass then checks everything."""
         self._listed_at = self._acts_checked_until = datetime.now(UTC)
         self._open_cases = 0
 
     @property
     def cases_left(self) -> int:
-        """How many cases it has yet to bring in line. Suspects count only once one of them has proved wrong."""
+        """Count the cases left to reconcile; 0 until a check has confirmed a gap, because listings lag."""
         return len(self._suspects) - len(self._stuck) if self._has_found_gap else 0
 
     @property
     def stuck_cases(self) -> tuple[str, ...]:
-        """The cases that need an operator."""
+        """List the cases that need an operator."""
         return tuple(sorted(self._stuck))
 
     async def run_once(self) -> None:
