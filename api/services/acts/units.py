@@ -61,12 +61,23 @@ class UnitActs:
     async def create_unit(self, actor: Actor, key: str, request: FoundUnit) -> Receipt:
         """Create a unit, deriving its id from its name."""
         province_id, _ = await run_in_threadpool(find_managed_province, self.database, actor, datetime.now(UTC))
-        units = await run_in_threadpool(self.database.records.get_unit_histories)
-        unit_ids = await run_in_threadpool(self.database.records.list_administered_units, province_id)
-        own = {one: units.get_history(one).all_names for one in unit_ids}
-        unit_id = KnownNames(own).find_or_generate_code(request.name, units.by_id, province_id)
+        unit_id = await run_in_threadpool(self._choose_unit_id, request.name, province_id)
         unit = Unit(unit_id, request.name, request.short_name, province_id, request.kind)
         return await self.create_units(actor, key, [unit], request.decision_number)
+
+    def _choose_unit_id(self, name: str, province_id: str) -> str:
+        records = self.database.records
+        with self.database.read_snapshot():  # the same act, sent twice, may create the unit between two reads
+            units, own_ids = records.get_unit_histories(), records.list_administered_units(province_id)
+        own = {one: units.get_history(one).all_names for one in own_ids}
+        return KnownNames(own).find_or_generate_code(name, units.by_id, province_id)
+
+    def _choose_bloc_id(self, name: str, province_id: str) -> str:
+        records = self.database.records
+        with self.database.read_snapshot():
+            blocs, own_ids = records.list_blocs(), records.list_administered_blocs(province_id)
+        names = {one.id: (one.name,) for one in blocs}
+        return KnownNames({one: names[one] for one in own_ids}).find_or_generate_code(name, names, province_id)
 
     # The list import calls the methods below, and derives its idempotency keys from their argument names.
 
@@ -91,10 +102,7 @@ class UnitActs:
         await run_in_threadpool(check_names_printable, self.check_name, name=name)
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id, _ = await run_in_threadpool(find_managed_province, self.database, actor, now)
-        blocs = {one.id: (one.name,) for one in await run_in_threadpool(self.database.records.list_blocs)}
-        bloc_ids = await run_in_threadpool(self.database.records.list_administered_blocs, province_id)
-        own = {one: blocs[one] for one in bloc_ids}
-        bloc = Bloc(KnownNames(own).find_or_generate_code(name, blocs, province_id), name, province_id)
+        bloc = Bloc(await run_in_threadpool(self._choose_bloc_id, name, province_id), name, province_id)
         return await run_in_threadpool(self.database.units.create_bloc, bloc, actor, act_id, now)
 
     async def set_bloc_leaders_and_members(

@@ -1,5 +1,7 @@
 """Units over time, and who leads a bloc in a year, through the API."""
 
+import asyncio
+from contextvars import Context
 from datetime import UTC, date, datetime, timedelta
 
 import pytest
@@ -176,3 +178,23 @@ async def test_a_round_opens_over_the_members_that_still_are_under_their_names_o
         "Sở Xây dựng",
         "Sở Nông nghiệp và Môi trường",
     ]
+
+
+async def test_a_unit_that_its_twin_request_creates_meanwhile_gets_the_same_receipt(
+    standing_body, sqlite_database, monkeypatch
+):
+    body, key = {"name": "Sở Mới", "kind": "department", "decision_number": "5/QĐ-UBND"}, make_unique_key()
+    queries, loop, twins = type(sqlite_database.records), asyncio.get_running_loop(), []
+    read = queries.get_unit_histories
+
+    def read_and_let_the_twin_finish(records):
+        found = read(records)
+        monkeypatch.undo()
+        twin = standing_body.act("/units", body, key=key)
+        twins.append(Context().run(asyncio.run_coroutine_threadsafe, twin, loop).result())
+        return found
+
+    monkeypatch.setattr(queries, "get_unit_histories", read_and_let_the_twin_finish)
+    answer = await standing_body.act("/units", body, key=key)
+    assert answer.is_success, answer.text
+    assert answer.json()["hash"] == twins[0].json()["hash"]
