@@ -150,7 +150,7 @@ def neighbours(populated: Registrar) -> None:
 
 
 @pytest.mark.usefixtures("neighbours")
-@pytest.mark.parametrize("login", [STRANGER, pytest.param(NEIGHBOUR, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("login", [STRANGER, pytest.param(NEIGHBOUR, marks=pytest.mark.exhaustive)])
 async def test_no_url_shows_what_is_hidden(visitor, login):
     await sign_in(visitor, login)
     leaks = []
@@ -304,10 +304,10 @@ async def test_the_history_names_no_hidden_case(visitor):
 @pytest.mark.slow
 async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor):
     """Of the certificates of merit there is a draft alone, of the flags an issued decision."""
-    merit = "award_id=provincial_certificate_of_merit"
+    merit = '<option value="provincial_certificate_of_merit"'
     await sign_in(visitor, STRANGER)
     listed = (await visitor.get("/decisions")).text
-    assert "award_id=provincial_emulation_flag" in listed
+    assert '<option value="provincial_emulation_flag"' in listed
     assert merit not in listed
     await sign_in(visitor, "so-noi-vu")
     assert merit in (await visitor.get("/decisions")).text

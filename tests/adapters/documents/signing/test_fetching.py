@@ -21,7 +21,7 @@ from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
 from tests.support.papers.time_stamps import time_stamps
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

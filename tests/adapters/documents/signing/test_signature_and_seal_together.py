@@ -28,7 +28,7 @@ from tests.adapters.documents.signing.kit import (
 )
 from tests.adapters.documents.signing.outside_changes import FREE, signed_in_a_box, signed_outside, with_a_note
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 PLACES = render_decision().places
 OVER_THE_TEXT = FieldPosition(1, 30, 150, 150, 40)

@@ -33,7 +33,7 @@ from tests.adapters.persistence.wrong_data import PERSON, TODAY, Awards
 from tests.support.invariants import list_violations
 from tests.support.tampering import tamper
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 CASE, RECORD = "nomination:n1", f"subject:{PERSON}"
 MISSPELT, NAME = "Lý Đức Tân", "Lý Đức Tâm"

@@ -24,7 +24,7 @@ from tests.adapters.persistence.samples import FLAG, NOW, opened_round, store
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 HEAD = "packs/2024-01/pack.toml"
 
