@@ -11,7 +11,9 @@ from suyton.adapters.persistence.records.most_honoured import AwardCount, AwardF
 from suyton.domain.audit import Verification
 from suyton.domain.nomination.summary import CaseSummary
 
-ACTIONS_ANSWERED_BY_SUMMARY = frozenset({"voted", "signed", "signed_for", "awarded", "cancelled"})
+ACTIONS_ANSWERED_BY_SUMMARY = frozenset({"approved", "voted", "signed", "signed_for", "awarded", "cancelled"})
+_FILTERS_OF_ENTRIES = frozenset({"account_id", "since", "until", "before", "tag", "stage", "noun"})
+"""Filters that a summary cannot apply. With one of them, the audit entries say who approved."""
 CASES_SHOWN = 5
 RANKS_SHOWN = 10
 
@@ -38,11 +40,17 @@ class LogStatus:
 
 
 def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
-    """Sum up the latest cases of the unit, nominee or decision whose vote, signature or award was asked about."""
-    params = ctx.query_params
+    """Sum up the latest cases whose approval, vote, signature or award was asked about."""
+    params = {name: value for name, value in ctx.query_params.items() if value}
     unit_id, name, action = params.get("unit_id", ""), params.get("honoured", ""), params.get("about", "")
+    asks_only_names = "question" in params and not (action or "act" in params)
+    if asks_only_names or "approved" in {action, params.get("act")}:
+        if params.keys() & _FILTERS_OF_ENTRIES:
+            return None
+        action = "approved"
     ids = _list_nominations_of_decision(ctx, params.get("chain", ""), action) if action else ()
-    if not (ids or (action in ACTIONS_ANSWERED_BY_SUMMARY and (unit_id or name))):
+    names_cases = unit_id or name or (params.get("act") == "approved" and "chain" not in params)
+    if not (ids or (action in ACTIONS_ANSWERED_BY_SUMMARY and names_cases)):
         return None
     filters = NominationFilter(
         ids=ids,

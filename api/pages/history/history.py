@@ -20,7 +20,7 @@ from api.pages.base.forms import Form, parse_year
 from api.pages.base.grouping import group_by
 from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.questions import (
-    COLLECTIVE_REFUSAL_TAGS,
+    COLLECTIVE_RESULT_TAGS,
     DATE_PARAMS,
     SIGNING_ACTIONS,
     TAGS_BY_ACTION,
@@ -78,7 +78,9 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     filters = _parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
     found = ctx.container.records.list_audit_entries(filters, cursor, oldest_first=oldest_first)
-    summary = _summarise_who_acted(ctx, params)
+    cases = load_cases_answer(ctx)
+    is_answered = cases and cases.summaries and "approved" in {params.get("about"), params.get("act")}
+    summary = None if is_answered else _summarise_who_acted(ctx, params)
     entries = (*found.items, *(summary.entries if summary else ()))
     broken = {one.hash for one in found.items if not has_valid_entry_hash(one)}
     folds_votes = not (filters.tag or filters.tags or filters.account_id)
@@ -87,7 +89,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         history=found,
         rows=_fold_votes(found.items, broken) if folds_votes else [[one] for one in found.items],
         answer=summary,
-        cases=load_cases_answer(ctx),
+        cases=cases,
         asked=params,
         chips=tuple(_list_active_filter_chips(ctx, params)),
         offered=_suggest_filter_chips(ctx, params),
@@ -97,6 +99,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         undo_links=ctx.container.database.exceptions.find_undo_links(entries),
         broken=broken,
         choices=_map_filter_choices(ctx),
+        described=describe_filters(ctx, params),
     )
 
 
@@ -123,11 +126,16 @@ def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:
 
 
 def _render_declined(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
-    """Offer the filters with the names that were understood. An unknown word may change any date, so none is set."""
-    choices = _map_filter_choices(ctx)
-    understood = {"act": reading.filters.get("about", ""), **reading.filters}
-    chosen = {name: value for name, value in understood.items() if name in choices}
-    return ctx.render_page("history_declined.html", question=question, reading=reading, choices=choices, chosen=chosen)
+    """Offer the filters, filled in with all that was understood."""
+    chosen = {"act": reading.filters.get("about", ""), **reading.filters}
+    return ctx.render_page(
+        "history_declined.html",
+        question=question,
+        reading=reading,
+        choices=_map_filter_choices(ctx),
+        chosen=chosen,
+        described=describe_filters(ctx, chosen),
+    )
 
 
 def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Response:
@@ -332,9 +340,9 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
     """Return who did the action. A clerk's entry of a signature counts for its signer only as a signature."""
     entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
-    if entry.tag in COLLECTIVE_REFUSAL_TAGS:
+    if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer("", "", result_tag=entry.tag)
-    if signature and not cause and action not in SIGNING_ACTIONS:
+    if signature and not cause and action not in {*SIGNING_ACTIONS, "approved"}:
         return ActionPerformer(
             entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
         )

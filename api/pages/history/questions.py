@@ -21,16 +21,19 @@ from suyton.wording import LANGUAGES
 
 SIGNING_ACTIONS = ("signed", "signed_for")
 """Actions that are attributed to the signer, whoever made the audit entry."""
-COLLECTIVE_REFUSAL_TAGS = ("bloc:nomination:not_acclaimed", "council:nomination:not_recommended")
+_COLLECTIVE_REFUSAL_TAGS = ("bloc:nomination:not_acclaimed", "council:nomination:not_recommended")
+_COLLECTIVE_APPROVAL_TAGS = ("bloc:nomination:acclaimed", "council:nomination:recommended")
+COLLECTIVE_RESULT_TAGS = (*_COLLECTIVE_APPROVAL_TAGS, *_COLLECTIVE_REFUSAL_TAGS)
 TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(SIGNING_ACTIONS, SIGNATURE_TAGS),
+    "approved": ("standing:nomination:appraised", *_COLLECTIVE_APPROVAL_TAGS, *SIGNATURE_TAGS),
     "returned": (
         "bloc:nomination:returned",
         "standing:nomination:returned",
         "council:nomination:sent_back",
         "signer:decision:sent_back",
     ),
-    "refused": ("standing:nomination:refused", *COLLECTIVE_REFUSAL_TAGS),
+    "refused": ("standing:nomination:refused", *_COLLECTIVE_REFUSAL_TAGS),
     "waived": ("standing:lateness:waived",),
     "cancelled": ("decision:nomination:cancelled", "council:sitting:cancelled"),
     "awarded": ("decision:nomination:awarded",),

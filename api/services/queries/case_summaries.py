@@ -26,6 +26,7 @@ from suyton.domain.nomination.summary import (
     AwardGrant,
     CaseSummary,
     LaterDecision,
+    PassedAppraisal,
     VoteResult,
     find_standing_pass,
     find_unclear_pass,
@@ -89,6 +90,7 @@ def load_case_summaries(
             grant=_find_grant(case, decisions.get(case.decision_id), recipient, later),
             stage=case.stage,
             needs_vote=Station.BLOC in case.route or case.review_body is not None,
+            appraisal=PassedAppraisal(passed.account_name, passed.at) if passed else None,
         )
 
     return {one.id: summarise(one) for one in cases}
@@ -179,6 +181,7 @@ def _find_grant(
         prize_vnd=recipient.prize_vnd,
         is_issued=decision.stage is DecisionStage.ISSUED,
         changes=tuple(_summarise_change(change, changed.prize_vnd) for change, changed in later),
+        signed_at=None if decision.is_on_paper else decision.signed_at,
     )
 
 

@@ -99,6 +99,8 @@ def parse_audit_search_query(
     for filler in _find_name_matches(words, {"": [("", one) for one in stop_words]}, frozenset()):
         clear.update(range(filler.start, filler.start + filler.length))
     unmatched = [at for at in range(len(words)) if at not in clear or at in unread_periods]
+    if any(place.start - 1 in unmatched for _, place in periods):  # as in “before December”
+        since = until = None
     # Join adjacent unrecognised words into phrases.
     runs = groupby(enumerate(unmatched), key=lambda one: one[1] - one[0])
     unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)

@@ -11,7 +11,9 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, LaterDecision, UnclearPass, VoteResult
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
+from suyton.domain.rules.terms import Station
 from suyton.wording import Language, Wording
+from suyton.wording.locale_formats import format_local_time
 
 MAX_RESULTS_CHARS = 240
 
@@ -20,11 +22,15 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
     """Yield a label and a text for each known part, except the nominee and the award, which head a summary."""
     say, label = partial(wording.format_message, language), partial(wording.get_label, language)
     if summary.merit:
-        yield say("summary.merit"), summary.merit
+        yield say("field.merit"), summary.merit
     if summary.results:
-        yield say("summary.results"), format_results(summary)
-    for vote in summary.votes:
-        yield label("voted_in", vote.body), format_vote(wording, language, vote)
+        yield say("field.summary"), format_results(summary)
+    approvals = [(label("voted_in", one.body), format_vote(wording, language, one)) for one in summary.votes]
+    if appraisal := summary.appraisal:
+        after_bloc = sum(one.body is Station.BLOC for one in summary.votes)
+        text = f"{appraisal.passed_by} · {format_local_time(appraisal.at, language)}"
+        approvals.insert(after_bloc, (say("summary.appraiser"), text))
+    yield from approvals
     yield from list_warning_lines(wording, language, summary)
     if summary.grant:
         yield from list_grant_lines(wording, language, summary.grant)
@@ -83,8 +89,11 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
     elif grant.number:
         yield say("summary.decision"), format_number(grant)
     if grant.signer_name:
-        signed_for = say("summary.for_chairman", name=grant.signer_name)
-        yield say("summary.signer"), signed_for if grant.is_signed_for_chairman else grant.signer_name
+        signer = (
+            say("summary.for_chairman", name=grant.signer_name) if grant.is_signed_for_chairman else grant.signer_name
+        )
+        when = f" · {format_local_time(grant.signed_at, language)}" if grant.signed_at else ""
+        yield say("summary.signer"), signer + when
     if grant.prize_vnd is not None:
         yield say("summary.prize"), say("summary.money" if grant.prize_vnd else "summary.no_prize", vnd=grant.prize_vnd)
     for change in grant.changes:

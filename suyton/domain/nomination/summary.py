@@ -1,4 +1,4 @@
-"""The summary of a case: who, for what, both votes, the unclear conditions and the decision.
+"""The summary of a case: who, for what, both votes, the appraisal and the decision.
 
 Every page and paper that sums up a case shows this one value.
 """
@@ -64,6 +64,12 @@ class UnclearPass:
 
 
 @dataclass(frozen=True)
+class PassedAppraisal:
+    passed_by: str
+    at: datetime
+
+
+@dataclass(frozen=True)
 class LaterDecision:
     """An issued decision that corrects or cancels an award."""
 
@@ -88,6 +94,8 @@ class AwardGrant:
     is_issued: bool = True
     """False between the signature and the seal."""
     changes: tuple[LaterDecision, ...] = ()
+    signed_at: datetime | None = None
+    """The time of a digital signature. A paper has only its date."""
 
 
 @dataclass(frozen=True)
@@ -110,6 +118,7 @@ class CaseSummary:
     needs_vote: bool = True
     unmet: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
+    appraisal: PassedAppraisal | None = None
 
 
 def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:

@@ -84,7 +84,7 @@ async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     params = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
     who, act, case = "Vi Thị Hoài An", "Ký văn bản", "Quyết định 01/QĐ-UBND"
     page = await open_page(visitor, "/history", params)
-    assert f"{who} {act}: {case}" in page.words
+    assert re.search(f"{who} thay mặt .* {act}{case}", page.words)
     assert " 1 việc, " in page.words
 
     text = (await visitor.get("/history.csv", params=params)).content.decode("utf-8-sig")
@@ -140,14 +140,60 @@ async def test_a_question_with_a_word_that_is_not_understood_gets_filters_and_no
         assert f"Chưa hiểu: <q>{word}" in html, question
         assert not re.search(r'<table|class="(answer|timeline)"|/history\.csv', html), question
         assert 'name="since"' in html
-        assert "thẩm định, trả lại, ký hoặc ban hành" in html
+        assert "thẩm định, phê duyệt, trả lại, ký hoặc ban hành" in html
 
 
-async def test_the_filters_of_a_declined_question_begin_with_what_was_understood_but_no_dates(visitor):
+async def test_the_filters_of_a_declined_question_begin_with_all_that_was_understood(visitor):
     await sign_in(visitor, "kiem-toan")
     html = (await visitor.get("/history?q=ai ký cho Ban Dân tộc trước tháng 12", follow_redirects=True)).text
     assert re.findall(r'value="([^"]+)" selected', html) == ["ban-dan-toc", "signed"]
-    assert 'name="since" value=""' in html
+    assert 'name="since" value=""' in html, "“before December” is not understood"
+    for question, kept in (
+        ("Ai khen ngợi Ban Dân tộc năm 2023?", {"unit_id": "ban-dan-toc", "year": "2023"}),
+        ("Ai khen ngợi từ 01/12/2023 đến 31/12/2023?", {"since": "2023-12-01", "until": "2023-12-31"}),
+        ("Ai khen ngợi quyết định 01/QĐ-UBND?", {"chain": "decision:d-0"}),
+    ):
+        page = read_page((await visitor.get("/history", params={"q": question}, follow_redirects=True)).text)
+        filters = next(one for one in page.forms if "since" in one.fields).untouched
+        assert {name: values[0] for name, values in filters.items() if values[0]} == kept
+
+
+@pytest.mark.parametrize(
+    "question",
+    [
+        "Who approved Ban Dân tộc in 2023?",
+        "Ai đã phê duyệt cho Ban Dân tộc năm 2023?",
+        "ai duyet ho so cua ban dan toc nam 2023",
+        "Ai duyệt quyết định 01/QĐ-UBND?",
+        "Ban Dân tộc 2023",
+        "01/QĐ-UBND",
+        "Ai phê duyệt Cờ thi đua năm 2023?",
+    ],
+)
+async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_signer(visitor, question):
+    await sign_in(visitor, "kiem-toan")
+    _, page = await ask_history(visitor, question)
+    time = r" · \d\d/\d\d/\d{4} \d\d:\d\d"
+    assert re.search(
+        rf"10/10 đồng ý.*Người thẩm địnhĐặng Thu Trà{time}.*13/15 đồng ý.*Người kýVi Thị Hoài An[^·]*{time}", page, re.S
+    )
+
+
+async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor):
+    await sign_in(visitor, "kiem-toan")
+    page = await open_page(visitor, "/history?act=approved&account_id=so-noi-vu&year=2023")
+    assert "Đặng Thu Trà duyệt" in page.words
+    assert "Người thẩm định" not in page.words, "the cases' summaries would include what others approved"
+
+
+@pytest.mark.parametrize(
+    "question", ["Who voted against Ban Dân tộc in 2023?", "Ai bỏ phiếu không đồng ý cho Ban Dân tộc năm 2023?"]
+)
+async def test_who_voted_against_is_told_that_the_ballot_is_secret(visitor, question):
+    await sign_in(visitor, "kiem-toan")
+    _, page = await ask_history(visitor, question)
+    assert "Bỏ phiếu kín không cho biết ai đồng ý hay không đồng ý" in page
+    assert "13/15 đồng ý" in page
 
 
 @pytest.mark.parametrize(

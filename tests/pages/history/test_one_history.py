@@ -72,7 +72,7 @@ async def test_the_audit_log_has_one_row_for_the_votes_of_a_ballot_unless_votes_
     await sign_in(visitor, "kiem-toan")
     for query, is_folded in (("noun=ballot", True), ("act=voted", False)):
         html = (await visitor.get(f"/history?{query}")).text
-        ballots = re.findall(r'Đã bỏ phiếu: <a href="([^"]+)"', html)
+        ballots = re.findall(r'Đã bỏ phiếu<br><small class="soft"><a href="([^"]+)"', html)
         assert ballots
         assert (len(ballots) == len(set(ballots))) is ("phiếu trên trang này" in html) is is_folded
 
