@@ -9,7 +9,7 @@ from suyton.domain.task import Task
 
 @dataclass(frozen=True)
 class Tour:
-    """A unit's way to an award through its bloc. A bloc votes once a year, so it has one tour a year."""
+    """A unit's way to an award through its bloc. A bloc votes once a year, so each tour has a bloc of its own."""
 
     bloc_id: str
     unit_id: str
@@ -19,10 +19,6 @@ class Tour:
 
 class Colleagues(Protocol):
     """The demonstration's other people, who act through the JSON API."""
-
-    def get_opening_key(self, bloc_id: str, year: int) -> str:
-        """Return the idempotency key with which they open a tour's round."""
-        ...
 
     def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
         """Perform each task before reading the next, for one caller at a time; return why one failed, if any did."""

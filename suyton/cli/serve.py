@@ -48,7 +48,8 @@ from suyton.demo import earlier_years, province, signing, subject_records
 from suyton.demo.colleagues import DemoColleagues
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.tour import FEATURED_LOGINS, SUBMITS, VOTES, DemoTour, Stopped, format_page_urls
+from suyton.demo.tour import FEATURED_LOGINS, DemoTour, Stopped, format_page_urls
+from suyton.demo.tour_blocs import TOUR_BLOCS
 from suyton.domain.calendar import HANOI
 from suyton.process import KEEP_ALIVE_SECONDS, CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
@@ -153,7 +154,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
             paperwork=paperwork,
             rulebooks=rulebooks,
             client=client,
-            demonstration=describe_demonstration(demonstration, options.base_url),
+            demonstration=describe_demonstration(demonstration, options.base_url, database),
         )
         server = await _start_api(stack, app, options)
         pages = _build_page_urls(options, temporal, is_encrypted=keys is not None)
@@ -234,18 +235,15 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     return rulebooks
 
 
-def describe_demonstration(demo_province_id: str, base_url: str) -> Demonstration | None:
+def describe_demonstration(demo_province_id: str, base_url: str, database: Database) -> Demonstration | None:
     if not demo_province_id:
         return None
     file = read_province_file(province.DEMO_PROVINCE_FILES[demo_province_id])
-    members = {one.bloc_id: one.member_unit_ids for one in file.bloc_years}
-    # The README's examples need the small blocs, so those come last.
-    blocs = sorted(members, key=lambda one: (SUBMITS not in members[one], -len(members[one])))
-    units = {one: sorted(members[one], key=lambda unit_id: unit_id != SUBMITS) for one in blocs}
-    tours = tuple(Tour(bloc_id, nominee, (peer, VOTES)) for bloc_id, (nominee, peer, *_) in units.items())
-    return Demonstration(
-        file.initial_password, FEATURED_LOGINS, demo_province_id, tours, DemoColleagues(base_url, file)
-    )
+    member = file.council.seats[-1].account_id
+    units = {one.id: tuple(one.names_by_unit_id) for one in TOUR_BLOCS}
+    tours = tuple(Tour(bloc_id, nominee, (peer, member)) for bloc_id, (nominee, peer, *_) in units.items())
+    colleagues = DemoColleagues(base_url, file, database)
+    return Demonstration(file.initial_password, FEATURED_LOGINS, demo_province_id, tours, colleagues)
 
 
 def _create_demo_signing_keys(database: Database, instance: StateFolder, demo_province_id: str) -> None:

@@ -2,17 +2,20 @@
 
 from collections.abc import Iterable
 from dataclasses import asdict
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from threading import Lock
 
+from suyton.adapters.persistence.database import Database
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.conditions import prove_conditions
 from suyton.demo.phases import Phase
 from suyton.demo.player import StoryPlayer, format_time_from_now
 from suyton.demo.proposals import open_round_with_cross_checks
+from suyton.demo.province import save_blocs_and_accounts
 from suyton.demo.province_file import ProvinceFile
 from suyton.demo.site import Site
 from suyton.demo.staff import TASK_HANDLERS, Staff, TaskHandler, build_task_case_path, draft_decision
+from suyton.demo.tour_blocs import TOUR_BLOCS
 from suyton.demo.unit_papers import UnitPaper, get_officers_unit, render_unit_paper
 from suyton.domain.authority import BLOC_ROLES, Role, extract_bloc_id
 from suyton.domain.task import Task
@@ -21,25 +24,25 @@ from suyton.wording import Wording
 SITTING_LEAD_TIME = timedelta(seconds=15)
 """A sitting must be convened for a future time, and opened on that day."""
 VOTING_TIME = timedelta(days=1)
+TOP_SCORE = 96
 
 
 class DemoColleagues:
-    def __init__(self, base_url: str, province: ProvinceFile) -> None:
+    def __init__(self, base_url: str, province: ProvinceFile, database: Database) -> None:
         self._base_url = base_url
         self._province = province
+        self._database = database
         self._lock = Lock()
 
-    def get_opening_key(self, bloc_id: str, year: int) -> str:
-        return f"story:tour-{year}:/rounds:{bloc_id}"
-
     def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
+        province = self._describe_tour(unit_id, year)
         # The second click of a double click waits here, and then finds the tasks done.
-        with self._lock, Site(self._base_url, self._province.initial_password) as site:
+        with self._lock, Site(self._base_url, province.initial_password) as site:
             staff = None
             try:
                 for task in tasks:
-                    staff = staff or Staff(StoryPlayer(site, f"tour-{year}", lambda line: None), self._province, year)
-                    _perform_task(staff, unit_id, award_id, task)
+                    staff = staff or Staff(StoryPlayer(site, f"tour-{year}", lambda line: None), province, year)
+                    self._perform_task(staff, unit_id, award_id, task)
             except Refused as refusal:
                 return refusal.sentence or str(refusal)
             except NoAnswer as error:
@@ -47,22 +50,33 @@ class DemoColleagues:
         return ""
 
     def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes:
-        unit, title = get_officers_unit(self._province, unit_id), Wording.load().get_label("vi", "paper", kind)
-        return render_unit_paper(self._province, unit, UnitPaper(kind, title, year, achievement, unit.name))
+        province = self._describe_tour(unit_id, year)
+        unit, title = get_officers_unit(province, unit_id), Wording.load().get_label("vi", "paper", kind)
+        return render_unit_paper(province, unit, UnitPaper(kind, title, year, achievement, unit.name))
 
+    def _describe_tour(self, unit_id: str, year: int) -> ProvinceFile:
+        return next(one for one in TOUR_BLOCS if unit_id in one.names_by_unit_id).describe(self._province, year)
 
-def _perform_task(staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
-    if task.act == "open_round":
-        prove_conditions(staff.player, unit_id, award_id, staff.year)
-        open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
-    else:
-        _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))
+    def _perform_task(self, staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
+        if task.act == "open_round":
+            save_blocs_and_accounts(self._database, staff.province, datetime.now(UTC))
+            prove_conditions(staff.player, unit_id, award_id, staff.year)
+            open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
+        else:
+            _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))
 
 
 def _find_login(staff: Staff, task: Task) -> str:
     if task.role in BLOC_ROLES:
         return staff.get_unit_officer_login(staff.fetch_case(task.subject)["leader_unit_id"])
     return task.account_id or staff.province.get_role_holder_login(task.role, task.scope_id)
+
+
+def _score_in_order(staff: Staff, login: str, task: Json) -> None:
+    """Score the units in their order, so that the visitor's unit leads."""
+    unit_id = task["scope_id"]
+    score = TOP_SCORE - [one.id for one in staff.province.units].index(unit_id)
+    staff.perform_act(login, f"{build_task_case_path(task)}/self-scores", {"unit_id": unit_id, "score": score})
 
 
 def _vote_yes(staff: Staff, login: str, task: Json) -> None:
@@ -92,6 +106,7 @@ def _draft_decision(staff: Staff, login: str, task: Json) -> None:
 _TASK_HANDLERS: dict[str, TaskHandler] = {
     **TASK_HANDLERS[Phase.PROPOSALS],
     **TASK_HANDLERS[Phase.VOTING],
+    "submit_self_score": _score_in_order,
     "cast": _vote_yes,
     "place_on_agenda": _convene_sitting,
     "record_presence": _open_sitting,

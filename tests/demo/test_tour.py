@@ -1,4 +1,4 @@
-"""The front page's tour, taken from the proposal to the history."""
+"""The front page's tour, taken from the proposal to the certificate."""
 
 import asyncio
 import re
@@ -9,7 +9,6 @@ import httpx
 import pytest
 
 from suyton.cli.serve import describe_demonstration
-from tests.api.callers import format_days_ahead
 from tests.demo.api_route import Users
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
@@ -23,19 +22,16 @@ pytestmark = [
     pytest.mark.usefixtures("patient_receipts"),
 ]
 
-FIRST_TOUR, SECOND_TOUR = "/demo/tours/vhxh", "/demo/tours/kinh-te"
+FIRST_TOUR, SECOND_TOUR = "/demo/tours/du-an-1", "/demo/tours/du-an-2"
 
 
 @pytest.fixture
 async def tourist(tmp_path):
-    """A browser at a service of its own, since a tour uses up its bloc's year."""
+    """A browser at a service of its own, in which no tour has begun."""
     async with running_dev_server() as temporal, run_service(temporal.client, tmp_path) as service:
         container = service.app.state.container
-        service.app.state.container = replace(
-            container,
-            settings=replace(container.settings, temporal_ui_url="http://temporal.test"),
-            demonstration=describe_demonstration("bac-kan", service.base_url),
-        )
+        demonstration = describe_demonstration("bac-kan", service.base_url, container.database)
+        service.app.state.container = replace(container, demonstration=demonstration)
         async with httpx.AsyncClient(base_url=service.base_url, follow_redirects=True, timeout=120) as client:
             yield client
 
@@ -44,7 +40,7 @@ def list_tour_buttons(page):
     return [form.action for form in page.forms if form.action.startswith("/demo/tours/")]
 
 
-async def press_twice(tourist, step, workflow_type):
+async def press_twice(tourist, step):
     """Double-click the tour's button, and check that the page which follows is this step's."""
     assert list_tour_buttons(await open_page(tourist, "/demo")) == [FIRST_TOUR]
     clicks = await asyncio.gather(*(tourist.post(FIRST_TOUR, follow_redirects=False) for _ in range(2)))
@@ -53,47 +49,48 @@ async def press_twice(tourist, step, workflow_type):
     page = read_page(answer.text)
     assert f"Bước {step}/7." in page.words
     assert list_tour_buttons(page) == [], "the visitor is signed in and at the step's page"
-    assert [
-        link
-        for link in page.links
-        if link.startswith(f"http://temporal.test/namespaces/default/workflows/{workflow_type}%3A")
-    ]
+    assert "Vai hiện tại: " in page.words
     return unquote(address), page
 
 
-async def test_a_visitor_takes_the_whole_route_and_the_next_one_gets_another_bloc(tourist):
+async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     users, no = Users(tourist), {"choices": {}, "rest": "no"}
 
     async def act(login, path, body):
         assert (await (await users.get(login)).act(path, body)).is_success
 
-    _, page = await press_twice(tourist, 1, "round")
+    _, page = await press_twice(tourist, 1)
     form = page.form("propose")
     sent = await tourist.post(form.action, data=without_papers(form.untouched))
     case = sent.url.path
     assert case.startswith("/nominations/")
     assert list_tour_buttons(read_page(sent.text)) == [FIRST_TOUR]
+    assert (await (await users.get("ban-du-an-1")).ask("/tasks")).json()["items"] == [], "the unit has scored already"
 
-    ballot, _ = await press_twice(tourist, 2, "round")
-    await act("so-giao-duc", f"{ballot.partition('#')[0]}/papers", no)
-    assert (await press_twice(tourist, 3, "nomination"))[0] == case
+    ballot, _ = await press_twice(tourist, 2)
+    await act("ban-du-an-2", f"{ballot.partition('#')[0]}/papers", no)
+    assert (await press_twice(tourist, 3))[0] == case
     await act("so-noi-vu", f"{case}/appraisal", {})  # without a remark, only a proven case passes
-    ballot, _ = await press_twice(tourist, 4, "sitting")
-    await act("uy-vien-01", f"{ballot.partition('#')[0]}/papers", no)
+    ballot, _ = await press_twice(tourist, 4)
+    await act("uy-vien-15", f"{ballot.partition('#')[0]}/papers", no)
     for step, login, path in ((5, "pho-chu-tich", "signature"), (6, "van-thu", "issue")):
-        desk, _ = await press_twice(tourist, step, "decision")
+        desk, _ = await press_twice(tourist, step)
         await act(login, f"/decisions/{re.search('decision_id=(.*)', desk)[1]}/{path}", {"secret": SECRET})
 
     assert list_tour_buttons(await open_page(tourist, "/demo")) == [SECOND_TOUR, FIRST_TOUR]
     history = await tourist.post(FIRST_TOUR)
     assert history.url.path == f"{case}/history"
-    for words in ("Bước 7/7.", "Mạc Văn Lâm", "9/10", "14/15"):
+    for words in ("Bước 7/7.", "Mạc Văn Lâm", "3/4", "14/15"):
         assert words in read_page(history.text).words
 
-    # Somebody else's round is not taken over.
-    year, leaders = int(case.split("/")[2][:4]), {"leader_unit_id": "so-tai-chinh", "deputy_unit_id": "so-xay-dung"}
-    await act("so-noi-vu", f"/blocs/kinh-te/years/{year}/leaders", leaders)
-    await act("so-tai-chinh", "/rounds", {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(1)})
-    assert list_tour_buttons(await open_page(tourist, "/demo")) == ["/demo/tours/noi-chinh", FIRST_TOUR]
-    assert (await tourist.post(SECOND_TOUR)).url.path == "/demo"
-    assert (await tourist.post("/demo/tours/noi-chinh")).url.path == f"/rounds/{year}.noi-chinh/proposal"
+    to_certificate = next(one for one in read_page(history.text).forms if one.action == "/sign-in")
+    end = await tourist.post("/sign-in", data=to_certificate.given)
+    assert read_page(end.text).headings == ["Ban Quản lý dự án số 1 đã có Bằng khen"]
+    assert re.search(r'<img src="/decisions/[^/]+/papers/drawn/certificate\?page=1"', end.text)
+    assert list_tour_buttons(read_page(end.text)) == [SECOND_TOUR]
+
+    year = case.split("/")[2][:4]
+    assert (await tourist.post("/demo/tours/du-an-3")).url.path == "/demo", "tours are taken in order"
+    assert (await tourist.post(SECOND_TOUR)).url.path == f"/rounds/{year}.du-an-2/proposal"
+    rounds = (await (await users.get("so-noi-vu")).ask("/rounds")).json()["items"]
+    assert {one["bloc_id"] for one in rounds} == {"du-an-1", "du-an-2"}, "the examples' blocs stay free"

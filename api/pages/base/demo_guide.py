@@ -9,12 +9,11 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cached_property
 
-from api.services.queries.explanations import IN_ROUND_STAGES, list_nomination_and_parent_tasks
+from api.services.queries.explanations import list_nomination_and_parent_tasks
 from api.services.years import get_year_under_review
 from api.web.container import Container
 from api.web.demonstration import Demonstration, Tour
 from api.web.templating import build_case_url, build_task_url
-from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.calendar import to_local_date
@@ -26,13 +25,13 @@ from suyton.domain.task import Task
 
 AWARD_ID = "provincial_certificate_of_merit"
 STEPS = ("unit", "bloc", "appraisal", "council", "signature", "issue", "history")
-GUIDE_STAYS = timedelta(minutes=5)
-"""How long after a case has ended the guide still leads to its history."""
+GUIDE_STAYS = timedelta(minutes=15)
+"""How long after a case has ended the guide still leads to its history and its certificate."""
 
 COLLEAGUES_STEP_BY_ACT = {
     "open_round": "unit",
-    "submit_self_score": "bloc",
-    "cross_check_score": "bloc",
+    "submit_self_score": "unit",
+    "cross_check_score": "unit",
     "adopt_scores": "bloc",
     "open_ballot": "bloc",
     "report_round": "appraisal",
@@ -90,18 +89,11 @@ class TourProgress:
         return self.case.is_closed if self.case else bool(self.round and self.round.stage is not RoundStage.SCORING)
 
     @property
-    def workflow_id(self) -> str:
-        """The workflow that runs the current step."""
-        case = self.case
-        if case is None or (self.round and case.stage in IN_ROUND_STAGES):
-            return self.round.chain if self.round else ""
-        if case.stage is NominationStage.IN_COUNCIL:
-            return f"sitting:{case.sitting_id}"
-        return f"decision:{case.decision_id}" if case.stage is NominationStage.IN_SIGNING else case.chain
-
-    @property
-    def workflow_url(self) -> str:
-        return self.container.build_workflow_url(self.workflow_id)
+    def clerk_login(self) -> str:
+        """The records clerk, who may print the certificate."""
+        accounts = self.container.database.accounts
+        clerks = accounts.list_role_holders({Role.RECORDS_CLERK}, self.demonstration.province_id, self.now)
+        return next((account.login for account, _ in clerks), "")
 
     def includes(self, chain: str) -> bool:
         """Return whether this is the tour's nomination, or its round, sitting, decision or one of their ballots."""
@@ -115,7 +107,10 @@ class TourProgress:
         if self.round is None:
             scope = build_bloc_year_scope(tour.bloc_id, self.year)
             return TourStep("unit", task=Task("", "open_round", Role.BLOC_LEADER, scope, self.now))
-        if case is None:
+        if case is None:  # the scores come first, so that the visitor's unit is left with no other task
+            scoring = self.container.records.list_case_tasks(self.round.chain)
+            if task := next((one for one in scoring if COLLEAGUES_STEP_BY_ACT.get(one.act) == "unit"), None):
+                return TourStep("unit", task=task)
             return TourStep("unit", tour.unit_id, "/demo/proposal")
         history = TourStep("history", self.demonstration.logins[-1], f"{build_case_url(case.chain)}/history")
         if case.is_closed:
@@ -149,21 +144,22 @@ class TourProgress:
 
 
 def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
-    """Yield this year's tours, except in a bloc whose round somebody else has opened."""
+    """Yield the tours that have begun this year, and then the next one."""
     demonstration, records = container.demonstration, container.records
     if demonstration is None or demonstration.colleagues is None:
         return
     year = get_year_under_review(container.rulebooks.in_force(demonstration.province_id), to_local_date(now))
     rounds = records.find_rounds_by_id(build_round_id(one.bloc_id, year) for one in demonstration.tours)
-    for tour in demonstration.tours:
-        round_, case = rounds.get(build_round_id(tour.bloc_id, year)), None
-        if round_ is not None:
-            (opening,) = records.list_audit_entries(HistoryFilter(chain=round_.chain), limit=1).items
-            if not opening.entry.key.endswith(demonstration.colleagues.get_opening_key(tour.bloc_id, year)):
-                continue
-            case_id = build_nomination_id(round_.id, tour.unit_id, AWARD_ID)
-            case = records.find_nominations_by_id([case_id]).get(case_id)
-        yield TourProgress(container, demonstration, tour, year, now, round_, case)
+    case_ids = {
+        one: build_nomination_id(build_round_id(one.bloc_id, year), one.unit_id, AWARD_ID)
+        for one in demonstration.tours
+    }
+    cases = records.find_nominations_by_id(case_ids.values()) if rounds else {}
+    for tour, case_id in case_ids.items():
+        round_ = rounds.get(build_round_id(tour.bloc_id, year))
+        yield TourProgress(container, demonstration, tour, year, now, round_, cases.get(case_id))
+        if round_ is None:
+            return
 
 
 def find_tour_under_way(container: Container, now: datetime) -> TourProgress | None:

@@ -19,8 +19,10 @@ from api.web.demonstration import Colleagues, Demonstration
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.authority import Role
+from suyton.domain.decision.issue import may_print_certificates
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.task import Task, identify_task
 
 router = APIRouter(route_class=SnapshotRoute)
@@ -127,3 +129,14 @@ async def _store_sample_paper(
     name = f"{ctx.container.papers.get_vietnamese_label('paper', kind)} {candidature.year}.pdf"
     upload = UploadFile(BytesIO(pdf), size=len(pdf), filename=name)
     return await ctx.container.store_upload(upload, kind, ctx.actor.account_id, ctx.now)
+
+
+@router.get("/demo/certificate")
+def show_tour_certificate(ctx: SignedIn) -> Response:
+    """Show the certificate that the last tour has led to."""
+    _get_demonstration(ctx)
+    tours = list(list_tours(ctx.container, ctx.now))
+    case = next((one.case for one in reversed(tours) if one.case and one.case.stage is NominationStage.AWARDED), None)
+    if not (case and may_print_certificates(ctx.get_visible_decision(case.decision_id), ctx.actor, ctx.now)):
+        return RedirectResponse("/demo", 303)
+    return ctx.render_page("demo_certificate.html", case=case, next_tour=None if tours[-1].is_over else tours[-1])

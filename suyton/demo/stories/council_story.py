@@ -131,12 +131,16 @@ def draft_decision(player: StoryPlayer, step: str, script: DecisionScript, nomin
     return extract_case_id(player.perform_act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, message))
 
 
+def sign_decision(player: StoryPlayer, decision: str, script: DecisionScript) -> None:
+    path, body = f"/decisions/{decision}/signature", {"secret": KEY_PASSWORD}
+    player.perform_act(script.signer_login, path, f"{decision}:sign", body, "Ký quyết định")
+
+
 def sign_and_issue_decision(player: StoryPlayer, decision: str, script: DecisionScript) -> Json:
     """Sign and issue the decision, and return it once its nominations have been updated."""
     path = f"/decisions/{decision}"
-    opened = {"secret": KEY_PASSWORD}
-    player.perform_act(script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định")
-    sealed = opened | {"publish": True}
+    sign_decision(player, decision, script)
+    sealed = {"secret": KEY_PASSWORD, "publish": True}
     message = "Cấp số, đóng dấu và ban hành"
     player.perform_act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, message)
     signed = player.fetch_json(STANDING_OFFICER, path)

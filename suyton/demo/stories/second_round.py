@@ -94,7 +94,7 @@ def _start_culture_bloc_round(player: StoryPlayer) -> None:
 
 
 def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
-    """Leave three sittings: one over with decisions to sign, one voting, one to open today."""
+    """Leave three sittings: one over with a decision to sign and one to issue, one voting, one to open today."""
     seats = tuple(seat.account_id for seat in province.council.seats)
     flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
     inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
@@ -109,7 +109,8 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
     for_vice = DecisionScript(CERTIFICATE, title, "pho-chu-tich")
     council_story.draft_decision(player, f"{YEAR}.a1", for_vice, [agriculture])
     for_chairman = DecisionScript(CERTIFICATE, title, "chu-tich")
-    council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
+    to_issue = council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
+    council_story.sign_decision(player, to_issue, for_chairman)
 
     voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
     council_story.record_presence_and_open_vote(player, voting, seats[:12], FOR_WEEKS)

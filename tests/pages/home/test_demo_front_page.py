@@ -23,7 +23,7 @@ IN_APPRAISAL = f"/nominations/{IN_A_ROUND}"
 @pytest.fixture
 def demonstration(app):
     usual = app.state.container
-    app.state.container = replace(usual, demonstration=describe_demonstration("bac-kan", ""))
+    app.state.container = replace(usual, demonstration=describe_demonstration("bac-kan", "", usual.database))
     yield
     app.state.container = usual
 
@@ -31,13 +31,13 @@ def demonstration(app):
 async def test_another_installation_offers_no_front_page_and_prints_no_password(visitor):
     assert (await visitor.get("/")).headers["location"] == "/sign-in"
     assert (await visitor.get("/demo")).status_code == 404
-    assert (await visitor.post("/demo/tours/vhxh")).status_code == 404
+    assert (await visitor.post("/demo/tours/du-an-1")).status_code == 404
     await open_as(visitor, "pho-chu-tich", "/tasks")
     for url in ("/signing?decision_id=d-1", IN_APPRAISAL):
         assert PASSWORD not in (await visitor.get(url)).text
 
 
-def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinces():
+def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinces(populated):
     declaring = {
         source.path
         for source in sources(*PRODUCT)
@@ -45,8 +45,10 @@ def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinc
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Demonstration"
     }
     assert declaring == {"suyton/cli/serve.py"}
-    assert describe_demonstration("", "") is None
-    assert {describe_demonstration(one, "").password for one in DEMO_PROVINCE_FILES} == {keys.PASSWORD}
+    assert describe_demonstration("", "", populated.database) is None
+    assert {describe_demonstration(one, "", populated.database).password for one in DEMO_PROVINCE_FILES} == {
+        keys.PASSWORD
+    }
 
 
 @pytest.mark.usefixtures("demonstration")
@@ -79,5 +81,5 @@ async def test_the_sample_proposal_leads_to_the_front_page_before_a_tour_has_beg
 
 @pytest.mark.usefixtures("demonstration")
 async def test_another_site_cannot_press_the_tours_button(visitor):
-    answer = await visitor.post("/demo/tours/vhxh", headers={"sec-fetch-site": "cross-site"})
+    answer = await visitor.post("/demo/tours/du-an-1", headers={"sec-fetch-site": "cross-site"})
     assert (answer.headers["location"], "set-cookie" in answer.headers) == ("/demo", False)

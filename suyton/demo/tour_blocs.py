@@ -1,0 +1,46 @@
+"""The blocs of the front page's tour. Each tour founds its own, so it never uses up the year of another bloc."""
+
+from dataclasses import dataclass, replace
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.demo.province_file import Officer, ProvinceFile
+from suyton.domain.authority import Role
+from suyton.domain.rules.terms import UnitKind
+from suyton.domain.units.organisation import Bloc, BlocYear, Unit
+
+OFFICER_NAMES = ("Nguyễn Thị Thu Hằng", "Lê Văn Thắng", "Ma Thị Duyên", "Đinh Công Hậu")
+"""The invented officers of a tour's units: the nominee, the peer who votes last, the deputy and the leader."""
+
+
+@dataclass(frozen=True)
+class TourBloc:
+    number: int
+
+    @property
+    def id(self) -> str:
+        return f"du-an-{self.number}"
+
+    @property
+    def names_by_unit_id(self) -> dict[str, str]:
+        size = len(OFFICER_NAMES)
+        numbers = range((self.number - 1) * size + 1, self.number * size + 1)
+        return {f"ban-du-an-{one}": f"Ban Quản lý dự án số {one}" for one in numbers}
+
+    def describe(self, province: ProvinceFile, year: int) -> ProvinceFile:
+        """Return the province with only this bloc and its units. Their officers join the province's own."""
+        province_id, unit_ids = province.province.id, tuple(self.names_by_unit_id)
+        usual = next(one for each in province.officers for one in each.appointments if one.role is Role.UNIT_OFFICER)
+        officers = (
+            Officer(Account(unit_id, unit_id, name), (replace(usual, scope_id=unit_id),))
+            for unit_id, name in zip(unit_ids, OFFICER_NAMES, strict=True)
+        )
+        return replace(
+            province,
+            units=tuple(Unit(*one, "", province_id, UnitKind.INSTITUTION) for one in self.names_by_unit_id.items()),
+            blocs=(Bloc(self.id, f"Khối thi đua Quản lý dự án {self.number}", province_id),),
+            bloc_years=(BlocYear(self.id, year, unit_ids[-1], unit_ids[-2], unit_ids),),
+            officers=(*province.officers, *officers),
+        )
+
+
+TOUR_BLOCS = tuple(map(TourBloc, range(1, 51)))
