@@ -23,6 +23,7 @@ function autosave(form) {
   let isSaving = false;
   let isSubmitting = false;
   let isFailing = false;
+  let awaitedLink = null;
 
   const isUnsaved = () => edits > savedEdits && !isSubmitting;
 
@@ -53,6 +54,7 @@ function autosave(form) {
     isSaving = false;
     if (!answer || answer.status >= 500) {
       show(true, status.dataset.retrying);
+      followAwaitedLink();
       return saveAfter(RETRY_PAUSE);
     }
     const fresh = answer.page.getElementById(status.id);
@@ -68,6 +70,21 @@ function autosave(form) {
       show(false, edits === sentEdits ? status.dataset.saved.replace("{}", answer.time) : status.dataset.saving);
     }
     if (edits > sentEdits) saveAfter(0);
+    else followAwaitedLink();
+  }
+
+  // A link waits for the draft, so that the next page can restore it. If saving fails, the browser warns instead.
+  function holdLink(event) {
+    const link = event.target.closest("a[href]:not([target], [href^='#'])");
+    if (!link || !isUnsaved() || isFailing || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    awaitedLink = link;
+    saveAfter(0);
+  }
+
+  function followAwaitedLink() {
+    if (awaitedLink) location.assign(awaitedLink.href);
+    awaitedLink = null;
   }
 
   form.addEventListener("input", () => noteEdit(PAUSE));
@@ -81,6 +98,7 @@ function autosave(form) {
       saveAfter(PAUSE);
     }
   });
+  document.addEventListener("click", holdLink);
   addEventListener("online", save);
   addEventListener("beforeunload", (event) => isUnsaved() && event.preventDefault());
   // A phone may close a hidden page without any warning.
@@ -122,7 +140,7 @@ async function send(form, uploads, isLeaving = false) {
 // Submitting the form shows why it was refused, or the sign-in page, and keeps what was typed.
 function buildSaveButton(label) {
   const button = document.createElement("button");
-  return Object.assign(button, { type: "submit", name: "review", value: "keep", className: "tight", textContent: label });
+  return Object.assign(button, { type: "submit", name: "review", value: "keep", textContent: label });
 }
 
 // A reload, the Back button and the language switch then return to this draft, not to an empty form.

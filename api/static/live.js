@@ -54,7 +54,7 @@ async function read() {
   }
 }
 
-async function page(address) {
+export async function page(address) {
   const answer = await fetch(address);
   if (!answer.ok || answer.redirected) return null;
   return new DOMParser().parseFromString(await answer.text(), "text/html");

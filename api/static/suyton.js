@@ -1,7 +1,7 @@
-// The keyboard, and ticks for many rows. The page itself lists the keys with what they do, and exactly
-// what stands there is bound.
+// The keyboard, ticks for many rows, file fields, and links that replace a part of the page. The page itself lists the
+// keys with what they do, and exactly what stands there is bound.
 import "./drafts.js";
-import "./live.js";
+import { page } from "./live.js";
 import "./marks.js";
 
 // Tells the server that back.js will run, so that no page needs to be stored (api/pages/base/back_button.py).
@@ -86,3 +86,26 @@ document.addEventListener("click", (event) => {
   acts[event.target.closest("button[data-does]")?.dataset.does]?.();
 });
 if (list) bind();
+
+document.addEventListener("change", ({ target }) => {
+  const names = [...(target.files ?? [])].map((file) => file.name).join(", ");
+  if (target.matches(".drop input")) target.parentElement.dataset.chosen = names;
+});
+
+// A link with data-swaps replaces only the element with that id, so that an open form stays as it is.
+let latestSwap;
+document.addEventListener("click", async (event) => {
+  const link = event.target.closest("a[data-swaps]");
+  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  latestSwap = link;
+  const old = document.getElementById(link.dataset.swaps);
+  old.ariaBusy = true;
+  const fresh = (await page(link.href).catch(() => null))?.getElementById(old.id);
+  if (link !== latestSwap) return;
+  old.ariaBusy = null;
+  if (!fresh) return open(link.href); // a new tab shows what went wrong
+  old.replaceWith(fresh);
+  fresh.querySelector("[aria-current]").focus({ preventScroll: true });
+  history.replaceState(null, "", link.href);
+});

@@ -30,7 +30,19 @@ PAGES = {
         "/no-such-page",
     ),
     "so-y-te": ("/tasks", "/nominations/2023.vhxh.so-y-te.provincial_certificate_of_merit"),
-    "truong-khoi": ("/tasks", "/rounds/2023.vhxh", "/rounds/2023.vhxh/scores", "/blocs/vhxh"),
+    "truong-khoi": (
+        "/tasks",
+        "/rounds/2023.vhxh",
+        "/rounds/2023.vhxh/scores",
+        "/rounds/2023.vhxh/ballots",
+        "/rounds/2023.vhxh/papers",
+        "/rounds/2023.vhxh/history",
+        "/ballots/2023.vhxh.b1",
+        "/blocs",
+        "/blocs/vhxh",
+        "/links",
+        "/receipts",
+    ),
     "pho-khoi": ("/rounds/2024.vhxh", "/rounds/2024.vhxh/scores"),
     "van-phong": (
         "/rounds/2023.noi-chinh/scores",
@@ -82,6 +94,10 @@ PAGES = {
         "/sittings/s-2",
         "/sittings/s-3",
         "/sittings/s-2/paper-count",
+        "/sittings/s-2/minutes",
+        "/sittings/s-1/people",
+        "/sittings/s-1/wall",
+        "/sittings/s-2/wall",
     ),
     "uy-vien-02": ("/tasks", "/ballots/s-1.b1"),
     "pho-chu-tich": ("/tasks", "/signing", "/signing/all", "/signing/ended", "/decisions/d-1"),
@@ -91,7 +107,12 @@ PAGES = {
         "/tasks",
         "/history",
         "/exceptions",
-        "/history?q=ai+ky+cho+ban+dan+toc",
+        "/history?q=ai+duyet+cho+ban+dan+toc",
+        "/history?q=ai+khen+ngoi+ban+dan+toc",
+        "/history?ask=most",
+        "/decisions/d-0",
+        "/decisions/d-0/recipients",
+        "/decisions/d-0/history",
         FLAG,
         "/ballots/2023.vhxh.b1/count",
         "/rules",
@@ -127,7 +148,9 @@ PAGES = {
         "/prove",
     ),
 }
-VIOLATIONS = "only => axe.run({resultTypes: ['violations'], ...only}).then(seen => seen.violations)"
+VIOLATIONS = """only => axe
+    .run({resultTypes: ['violations'], rules: {'label-content-name-mismatch': {enabled: true}}, ...only})
+    .then(seen => seen.violations)"""
 
 LOGINS = (
     "ban-dan-toc",

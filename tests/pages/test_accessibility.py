@@ -4,12 +4,18 @@ axe checks the WCAG rules that a machine can judge; any finding fails the test.
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
 from typing import Literal
 
 import pytest
 from axe_playwright_python.base import AXE_SCRIPT
 from playwright.async_api import Page
 
+from suyton.demo.province import BAC_KAN
+from suyton.demo.province_file import read_province_file
+from tests.factories.databases import open_test_database, set_up_province
+from tests.factories.populated import populate
 from tests.fixtures.browser import window
 from tests.pages.page_checks import IN_APPRAISAL, PAGES, VIOLATIONS
 from tests.pages.signing_in import enter
@@ -19,16 +25,34 @@ pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 
 LANGUAGES = ("vi", "en")
-WIDTHS = (1280, 360)
+WIDTHS = (1366, 390, 360)
 THEMES: Mapping[Literal["light", "dark"], Mapping[str, object]] = {"light": {}, "dark": {"runOnly": ["color-contrast"]}}
 """With what axe is asked for in each."""
+LAYOUT_FAULTS = Path(__file__).with_name("layout_faults.js").read_text()
+LONG_NAMES = {
+    "ban-dan-toc": "Văn phòng Đoàn đại biểu Quốc hội và Hội đồng nhân dân tỉnh",
+    "so-van-hoa": "Ban Quản lý dự án đầu tư xây dựng các công trình nông nghiệp và phát triển nông thôn",
+    "so-y-te": "Trường Phổ thông dân tộc nội trú Trung học cơ sở và Trung học phổ thông Ngân Sơn",
+}
+"""Names as long as those of real offices."""
+
+
+@pytest.fixture(scope="module")
+def populated(tmp_path_factory):
+    """The usual province, but three of the units that its cases name have long names."""
+    folder = tmp_path_factory.mktemp("long-names")
+    with open_test_database(folder) as database:
+        set_up_province(database)
+        for unit in read_province_file(BAC_KAN).units:
+            database.organisation.save_unit(replace(unit, name=LONG_NAMES.get(unit.id, unit.name)))
+        yield populate(database)
 
 
 @pytest.mark.parametrize("login", PAGES)
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_pages_are_accessible_in_every_display_mode(browser, site, login, language):
     # Another language changes nothing but how long words are.
-    found, look = [], find_violations if language == "vi" else too_wide
+    found, look = [], find_violations if language == "vi" else find_layout_faults
     async with window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         if login != "-":
@@ -36,14 +60,14 @@ async def test_pages_are_accessible_in_every_display_mode(browser, site, login, 
         for url in PAGES[login]:
             await page.goto(url)
             found += [f"{url}: {violation}" for violation in await look(page)]
-    assert found == []
+    assert not found, "\n".join(found)
 
 
 async def find_violations(page: Page) -> list[str]:
     """Return what automated checks find wrong with the page, in every display mode."""
-    found = await too_wide(page)
+    found = await find_layout_faults(page)
     await page.evaluate(AXE_SCRIPT)
-    for width in WIDTHS:
+    for width in WIDTHS[:2]:
         await page.set_viewport_size({"width": width, "height": 900})
         # Another theme has other colours, and all else as it was.
         for theme, rules in THEMES.items():
@@ -56,15 +80,28 @@ async def find_violations(page: Page) -> list[str]:
     return found
 
 
-async def too_wide(page: Page) -> list[str]:
-    """The widths at which one has to move the page from side to side."""
+async def find_layout_faults(page: Page) -> list[str]:
+    """Return what overflows, overlaps or has collapsed, at each width."""
     found = []
     for width in WIDTHS:
         await page.set_viewport_size({"width": width, "height": 900})
-        wide = await page.evaluate("document.documentElement.scrollWidth")
-        if wide > width:
-            found.append(f"{width}: {wide} px wide")
+        found += [f"{width}: {one}" for one in await page.evaluate(LAYOUT_FAULTS)]
     return found
+
+
+@pytest.mark.parametrize(
+    ("html", "fault"),
+    [
+        ('<div style="width: 2000px">wide</div>', "the page is 2008 px wide"),
+        ('<p style="width: 30px; border: solid; white-space: nowrap">Sở Văn hóa</p>', "overflows: Sở Văn hóa"),
+        ('<p style="margin: 0">one</p><p style="margin: -1em 0 0">two</p>', "overlaps: one | two"),
+        ('<p style="width: 40px">Sở Văn hóa, Thể thao và Du lịch</p>', "collapsed: Sở Văn hóa, Thể thao và Du lịch"),
+    ],
+)
+async def test_the_layout_check_finds_each_kind_of_fault(browser, site, html, fault):
+    async with window(browser, site, script=True) as page:
+        await page.set_content(html)
+        assert f"1366: {fault}" in await find_layout_faults(page)
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -109,7 +109,7 @@ async def drafted(site: Service, unit: str, name: str) -> str:
 async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
     async with open_browser_as(browser, site.base_url, PROPOSER) as unit:
         mouse = Mouse(unit)
-        await mouse.link("Khối thi đua Kinh tế, năm 2022")
+        await mouse.click(unit.page.locator("main .acts a", has_text="Khối thi đua Kinh tế, năm 2022"))
         await unit.page.locator('[name="summary"]').fill("Dẫn đầu phong trào thi đua của khối.")
         for paper in await unit.page.locator('main input[type="file"]').all():
             await paper.set_input_files(pdf("giay-to.pdf"))
@@ -258,6 +258,7 @@ PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")
 RETURNED = 2
 
 
+@pytest.mark.exhaustive
 async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
     """Each of its papers opened, some returned; then a sitting with the others. So forty, of which three
     are returned, take 204."""
@@ -268,7 +269,8 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
         await mouse.click(page.locator('main tbody th a[href^="/nominations/"]'))
         for number in range(len(cases)):
             for paper in PAPERS:
-                await mouse.click(page.locator(".desk").get_by_role("link", name=paper, exact=True))
+                await mouse.tick(page.locator(".desk").get_by_role("link", name=paper, exact=True))
+                await page.get_by_role("article", name=paper).wait_for()
             if number % 15 == 2:
                 await mouse.tick(page.locator("summary", has_text="Trả lại để bổ sung"))
                 await page.locator('[name="reason"]:visible').fill("Thiếu xác nhận của công an")

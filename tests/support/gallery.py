@@ -29,8 +29,8 @@ SCREEN, PHONE = (1280, 800), (390, 800)
 STORY_SECONDS = 600
 
 QUESTIONS = {
-    "en": "Who signed for Sở Văn hóa in 2023, and on whose behalf?",
-    "vi": "Ai ký cho Sở Văn hóa năm 2023, thay mặt ai?",
+    "en": "Who approved Sở Văn hóa in 2023?",
+    "vi": "Ai đã phê duyệt cho Sở Văn hóa năm 2023?",
 }
 
 TAKEN = (

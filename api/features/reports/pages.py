@@ -27,8 +27,10 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 router = APIRouter(route_class=SnapshotRoute)
 
-AWARD_COLOURS = ("won", "flag", "solid", "pale")
-"""Colours of the most frequent awards. If there are more awards, the rest share the last."""
+OWN_COLOURS = {"provincial_certificate_of_merit": "won", "provincial_emulation_flag": "flag"}
+"""A certificate of merit is gold and a flag is red, in every year."""
+OTHER_COLOURS = ("green", "blue", "pale")
+"""The colours of the other awards, by frequency. If there are more awards, the rest share the last."""
 
 
 @dataclass(frozen=True)
@@ -107,10 +109,12 @@ def _assign_award_colours(honoured: Iterable[Honoured]) -> Mapping[str, tuple[st
     for one in honoured:
         awards[one.award_id] += one.cases
     ranked = awards.most_common()
-    distinct_colours = len(AWARD_COLOURS) if len(ranked) <= len(AWARD_COLOURS) else len(AWARD_COLOURS) - 1
-    found = {award: (shade, n) for (award, n), shade in zip(ranked[:distinct_colours], AWARD_COLOURS, strict=False)}
-    remaining = sum(n for _, n in ranked[distinct_colours:])
-    return found | ({"": (AWARD_COLOURS[-1], remaining)} if remaining else {})
+    others = [award for award, _ in ranked if award not in OWN_COLOURS]
+    distinct = OTHER_COLOURS if len(others) <= len(OTHER_COLOURS) else OTHER_COLOURS[:-1]
+    colours = OWN_COLOURS | dict(zip(others, distinct, strict=False))
+    found = {award: (colours[award], n) for award, n in ranked if award in colours}
+    remaining = sum(n for award, n in ranked if award not in colours)
+    return found | ({"": (OTHER_COLOURS[-1], remaining)} if remaining else {})
 
 
 def _build_honour_bars(
@@ -171,9 +175,9 @@ def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) 
     bars = []
     for name, row in rows.items():
         ages = (
-            ("month", "pale", sum(one.under_a_month for one in row)),
-            ("quarter", "solid", sum(one.under_three for one in row)),
-            ("longer", "aim", sum(one.longer for one in row)),
+            ("month", "green", sum(one.under_a_month for one in row)),
+            ("quarter", "blue", sum(one.under_three for one in row)),
+            ("longer", "late", sum(one.longer for one in row)),
         )
         pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
         url = _build_nomination_list_url(ctx, stage=name, only="open", order="waiting", year="")
@@ -191,6 +195,9 @@ class ProcessingTimeChart:
 
 
 def _round_days(span: float) -> Decimal:
+    """Round a number of days; less than a day is 0, which the page words and does not draw."""
+    if span < 1:
+        return Decimal(0)
     return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))
 
 
@@ -201,7 +208,7 @@ def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTime
         return None
     bars, start = [], 0.0
     for name, took in days.items():
-        part = _lay_out_bar_segments([("", took, "")], total_days, start)
+        part = _lay_out_bar_segments([("blue", took if took >= 1 else 0, "")], total_days, start)
         bars.append(Bar(ctx.get_label("stations", name), "", _round_days(took), tuple(part)))
         start += took
     longest = max(days, key=lambda name: days[name])

@@ -102,6 +102,8 @@ class PageContext(PageFormatter):
     _restores_drafts: bool = False
     refusal: RedisplayedForm | None = None
     """A submitted form that was not carried out and is rendered again."""
+    invalid_field_labels: dict[str, str] = field(default_factory=dict)
+    """The label of each field whose error the page has shown, by the field's name."""
 
     @cached_property
     def import_context(self) -> ImportContext:

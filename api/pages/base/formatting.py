@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 
-from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
+from api.pages.base.forms import FormError
 from api.services.queries import summary_text
 from api.services.queries.actor_text import ActorFormatter
 from api.services.queries.case_names import replace_ids_with_names
@@ -176,16 +176,11 @@ class PageFormatter:
         own = f"field_of.{act}.{name}"
         return self.say(own if self.container.wording.has_message(self.language, own) else f"field.{name}")
 
-    def format_field_error(self, act: str, error: FieldError) -> str:
-        own, every = f"field_of.{act}.{error.field}", f"field.{error.field}"
-        known = next((key for key in (own, every) if self.container.wording.has_message(self.language, key)), "")
-        kind = error.field.removeprefix(PAPER_FIELD_PREFIX)
-        where = self.say(known) if known else self.get_label("paper", kind)
-        is_unnamed = where == error.field
-        return error.sentence if is_unnamed else f"{where}: {error.sentence}"
-
     def get_button_label(self, act: str) -> str:
         return self._find_first_label(("button", "act"), act) or act
+
+    def get_short_paper_label(self, kind: str) -> str:
+        return self._find_first_label(("paper_short", "paper"), kind) or kind
 
     def get_task_label(self, act: str) -> str:
         return summary_text.get_task_label(self.container.wording, self.language, act)

@@ -62,10 +62,10 @@ AUDIT = MenuItem(
 )
 REPORTS = MenuItem(
     "/statistics",
-    "page.reports",
+    "page.statistics.title",
     "chart",
     tabs=(
-        MenuItem("/statistics", "page.statistics.title"),
+        MenuItem("/statistics", "page.statistics.overview"),
         MenuItem("/honours", "page.honours.title"),
         MenuItem("/prospects", "page.prospects.title"),
     ),

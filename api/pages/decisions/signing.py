@@ -1,12 +1,11 @@
 """Pages for reading, signing and sealing decisions, singly or in batches.
 
-One confirmation signs one paper or hundreds. A paper counts as read when the user says so, or signs
-it while it is displayed; merely viewing it records nothing. Unread papers can be signed only from
-the page that lists them.
+One confirmation signs one paper or hundreds. The form sends back a hash of each decision as it was displayed, so a
+decision that has changed since is not signed.
 """
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache, partial
 from urllib.parse import quote
@@ -57,10 +56,6 @@ class DecisionToSign:
     """Whether the records clerk has to enter its number first."""
 
     @property
-    def is_read(self) -> bool:
-        return self.reading is not None and self.reading.is_content_unchanged(self.decision)
-
-    @property
     def is_postponed(self) -> bool:
         return self.reading is not None and self.reading.is_left
 
@@ -80,12 +75,11 @@ class DecisionToSign:
 
 @router.get("")
 def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "") -> Response:
-    """Show the requested paper, else the first unread one, beside the list of those waiting."""
+    """Show the requested paper, else the first, beside the list of those waiting."""
     waiting = Counter(task.act for task in ctx.user_tasks if task.act in set(BatchAct))
     batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
     pending = _list_decisions_to_sign(ctx, batch_act)
-    current = next((one for one in pending if one.decision.id == decision_id), None)
-    current = current or next((one for one in pending if not one.is_read), next(iter(pending), None))
+    current = next((one for one in pending if one.decision.id == decision_id), next(iter(pending), None))
     signing = build_signing_options(ctx, current.decision) if current else None
     return ctx.render_page(
         "signing/desk.html",
@@ -107,14 +101,32 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
 
 
 @router.get("/all")
-def show_signing_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SIGN) -> Response:
+def show_signing_batch_review(ctx: PasskeyConfirmed, act: BatchAct = BatchAct.SIGN, publish: str = "yes") -> Response:
     taken = [one for one in _list_decisions_to_sign(ctx, act) if one.is_included_in_batch]
     if taken and not build_signing_options(ctx, taken[0].decision).has_key:
         return RedirectResponse(taken[0].signing_url, 303)  # a batch needs a key in the service
     briefings = _load_briefings(ctx, act, taken)
     unusual = {id_ for id_, one in briefings.items() if one.unusual_counts}
-    taken.sort(key=lambda one: (one.decision.id not in unusual, one.is_read))
-    return ctx.render_page("signing/all.html", act=act, taken=taken, briefings=briefings)
+    taken.sort(key=lambda one: one.decision.id not in unusual)
+    ticked = _read_listed_hashes(ctx.submitted_form)
+    return ctx.render_page(
+        "signing/all.html", act=act, taken=taken, briefings=briefings, publish=publish == "yes", ticked=ticked
+    )
+
+
+def _read_listed_hashes(form: Form) -> dict[str, str]:
+    """Map the id of each decision that is ticked in a batch's review to the hash of its displayed content."""
+    listed = (one.rpartition(":") for one in form.get_all_values("listed"))
+    return {decision_id: content_hash for decision_id, _, content_hash in listed}
+
+
+@router.post("/all")
+@form_route(show_signing_page, str)
+def open_signing_batch_review(ctx: PasskeyConfirmed, form: Form) -> str:
+    """Return the URL of the review, with the clerk's choice on publishing. The form is posted as it may hold a PIN."""
+    return (
+        f"/signing/all?act={form.parse_choice('act', BatchAct)}&publish={'yes' if form.get_text('publish') else 'no'}"
+    )
 
 
 def _list_decision_todos(ctx: PageContext) -> list[Todo]:
@@ -156,8 +168,8 @@ def _load_briefings(ctx: PageContext, act: BatchAct, papers: Iterable[DecisionTo
 
 def _redisplay_signing_form(ctx: PageContext) -> Response:
     form = ctx.submitted_form
-    if form.get_text("unread"):
-        return show_signing_batch_review(ctx, form.parse_choice("act", BatchAct))
+    if form.get_text("which") == "listed":
+        return show_signing_batch_review(ctx, form.parse_choice("act", BatchAct), form.get_text("publish"))
     return show_signing_page(ctx, form.act_name, form.get_text("here"))
 
 
@@ -166,18 +178,18 @@ def _redisplay_signing_form(ctx: PageContext) -> Response:
 async def start_signing_batch(ctx: PasskeyConfirmed, form: Form) -> SigningBatch:
     """Start a signing batch, checking the password or PIN first so that a wrong one starts nothing."""
     act, displayed_id = form.parse_choice("act", BatchAct), form.get_text("here")
-    read_ids = [displayed_id] if form.get_text("which") == "this" else form.get_text("decision_id").split()
-    decision_ids = [*read_ids, *form.get_text("unread").split()]
-    if not decision_ids:
+    is_single = form.get_text("which") == "this"
+    hashes = {displayed_id: form.get_text("words")} if is_single else _read_listed_hashes(form)
+    if not hashes:
         raise FormError("nothing_ticked")
     secret = read_key_password_or_pin(form)
-    if displayed_id in read_ids and form.get_text("words"):
-        await run_in_threadpool(_record_decision_read, ctx, form, displayed_id)
-    holder = await run_in_threadpool(_check_read_and_get_key_holder, ctx, act, read_ids)
+    holder = await run_in_threadpool(_check_unchanged_and_get_key_holder, ctx, act, hashes)
     account_id = ctx.actor.account_id
     await ctx.container.acts.signing.check_signing_key_usable(account_id, holder, secret, ctx.now)
+    if is_single:
+        await run_in_threadpool(_record_decision_read, ctx, form, displayed_id)
     return await ctx.container.batch_signer.start_batch(
-        ctx.actor, form.idempotency_key, act, decision_ids, SecretStr(secret), publish=form.get_text("publish") == "yes"
+        ctx.actor, form.idempotency_key, act, list(hashes), SecretStr(secret), publish=form.get_text("publish") == "yes"
     )
 
 
@@ -192,10 +204,10 @@ def _record_decision_read(ctx: PageContext, form: Form, decision_id: str) -> Non
     ctx.container.database.read_papers.record_paper_read(ctx.actor.account_id, decision, form.require_text("sha256"))
 
 
-def _check_read_and_get_key_holder(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> str:
-    """Return whose key signs, the user's or the seal's; raise FormError if a paper changed since it was read."""
+def _check_unchanged_and_get_key_holder(ctx: PageContext, act: BatchAct, hashes: Mapping[str, str]) -> str:
+    """Return whose key signs, the user's or the seal's; raise FormError if a paper changed since it was shown."""
     pending = {one.decision.id: one for one in _list_decisions_to_sign(ctx, act)}
-    changed = [pending[one].decision for one in read_ids if one in pending and not pending[one].is_read]
+    changed = [one.decision for id_, one in pending.items() if hashes.get(id_, one.content_hash) != one.content_hash]
     if changed:
         raise FormError("changed_since_read", names="; ".join(map(ctx.format_decision_by_recipient, changed)))
     if act is BatchAct.ISSUE and pending:
@@ -206,6 +218,7 @@ def _check_read_and_get_key_holder(ctx: PageContext, act: BatchAct, read_ids: li
 @router.post("/papers/{decision_id}/reading")
 @form_route(show_signing_page, "/signing?act={act}")
 def mark_paper_read(decision_id: str, ctx: PasskeyConfirmed, form: Form, act: str = "") -> None:
+    """Accept the form of an earlier release's page."""
     _record_decision_read(ctx, form, decision_id)
 
 

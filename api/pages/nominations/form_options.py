@@ -14,7 +14,7 @@ from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.nomination import Nomination, get_complaint_answerer_role
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from suyton.domain.rules.terms import SubjectKind, Unproven
@@ -80,6 +80,9 @@ def build_act_form_options(
             takes_more=["to_bring"],
         ),
         of_nomination.Refuse: FormOptions(required={"ground": True}, is_grave=True),
+        of_nomination.Complain: FormOptions(
+            lead=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
+        ),
         of_nomination.AnnulPaperVote: FormOptions(is_grave=True),
         of_nomination.Withdraw: FormOptions(is_grave=True),
         of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),

@@ -47,7 +47,6 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
         cases=_load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE),
         total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
-        awards=list(awards.items())[:AWARDS_SHOWN],
         years=[(year, str(year)) for year in reversed(records.get_visible_year_range(ctx.visibility))],
         asked=list(_list_active_filters(ctx, params)),
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
@@ -55,9 +54,6 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         ticked=params.getlist("nomination_id"),
         acts=() if ctx.on else list_allowed_bulk_acts(ctx),
     )
-
-
-AWARDS_SHOWN = 5
 
 
 def _load_nomination_page(
@@ -81,6 +77,8 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         "text": "“{}”".format,
         "bloc_id": ctx.name_lookup.get_bloc_name,
         "unit_id": ctx.name_lookup.get_unit_name,
+        "award_id": lambda code: ctx.get_label("award_short", code),
+        "officer": lambda code: ctx.get_label("only", "named" if code == "mine" else code),
         "year": str,
         "stage": lambda code: ctx.get_label("stations" if code in STAGES_BY_STATION else "stage.office", code),
         "kind": lambda code: ctx.get_label("kind", code),

@@ -95,7 +95,7 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
 
     Say if it is new or replaced, or who sent it if several acts brought that kind.
     """
-    name, dossier = ctx.get_label("paper", paper.kind), case.dossier
+    name, dossier = ctx.get_short_paper_label(paper.kind), case.dossier
     alike = [one for one in dossier.current if one.kind == paper.kind]
     if alike == [paper] and not is_new:
         return name
@@ -110,7 +110,7 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
     if len(alike) == len(pages):
         return name
     key = "page.nomination.by_unit" if sent.role == Role.UNIT_OFFICER else "page.nomination.by_bloc"
-    return ctx.say(key, name=name, day=ctx.build_deadline_view(sent.at).day)
+    return ctx.say(key, name=name)
 
 
 def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.RenderedFile], url: str) -> PaperPreview:

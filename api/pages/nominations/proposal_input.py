@@ -90,7 +90,7 @@ def _list_review_rows(
     if ground:
         yield ctx.say("page.proposal.ground"), ctx.get_localized_name(ground)
     yield from _list_optional_review_rows(ctx, candidature, requirements)
-    yield ctx.say("page.nomination.summary"), summary
+    yield ctx.say("field.summary"), summary
     if requirements.standard_merit:
         yield ctx.get_label("field", "merit"), candidature.merit or requirements.standard_merit
     for fact in facts.values():

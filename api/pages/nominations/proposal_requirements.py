@@ -1,6 +1,6 @@
 """What a proposal for an award needs, and who reviews it first."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from api.pages.base.context import PageContext
@@ -20,7 +20,7 @@ from suyton.domain.record.record import Claim, Initiative, SubjectRecord
 from suyton.domain.record.suggestions import choose_ground_id
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Station, SubjectKind
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Station, SubjectKind, UnitKind
 from suyton.domain.units.organisation import Province
 from suyton.papers.merits import format_merit_citation
 
@@ -58,8 +58,9 @@ def gather_award_requirements(
     venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
     rule = rulebook.award(candidature.award_id)
     subjects = rule.subjects_for(candidature.kind)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
     if round_ is not None:  # a bloc ranks its units, and nobody within them
-        subjects = tuple(one for one in subjects if one not in NON_UNIT_SUBJECT_KINDS)
+        subjects = _list_subject_kinds_of_unit(unit_kind, subjects)
     if candidature.subject_kind not in subjects:
         candidature = replace(candidature, subject_kind=subjects[0])
     fitting = tuple(
@@ -84,7 +85,6 @@ def gather_award_requirements(
         candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].evidence.record, claim, rulebook))
     case, judgement = judge(candidature.ground_id)
     log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
-    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
     unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
     return AwardRequirements(
         candidature,
@@ -107,6 +107,13 @@ def gather_award_requirements(
         else proposal_facts.FactQuestions(),
         "" if Station.UNIT_DECISION in rule.route(candidature.kind) else format_merit_citation(unworded),
     )
+
+
+def _list_subject_kinds_of_unit(unit_kind: UnitKind | None, offered: Iterable[SubjectKind]) -> tuple[SubjectKind, ...]:
+    """List the offered kinds as which a unit may be nominated itself; only a company can be an enterprise."""
+    kinds = tuple(one for one in offered if one not in NON_UNIT_SUBJECT_KINDS)
+    is_collective = unit_kind not in {None, UnitKind.COMPANY} and SubjectKind.COLLECTIVE in kinds
+    return (SubjectKind.COLLECTIVE,) if is_collective else kinds
 
 
 def _get_venue_and_rulebook(

@@ -1,6 +1,6 @@
 """Pages for proposing: the open awards, the form for one award, and its review."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -63,9 +63,6 @@ from suyton.domain.rules.terms import CommendationKind, Measure, Occupation
 from suyton.papers.merits import format_movement_summary
 
 router = APIRouter(route_class=SnapshotRoute)
-
-DownloadLinks = Sequence[tuple[str, str]]
-"""Pairs of URL and label."""
 
 
 # --- open awards ---
@@ -280,21 +277,18 @@ def download_paper_to_sign(
 
 def build_links_to_unsigned_papers(
     round_: BlocRound | None, candidature: Candidature, draft_id: str
-) -> Mapping[str, DownloadLinks]:
-    """Return download links by kind of paper. Each link first saves the form as a draft."""
+) -> Mapping[str, str]:
+    """Return the URL of a Word draft for each kind of paper. Each URL first saves the form as a draft."""
     params = {"unit_id": candidature.unit_id, "award_id": candidature.award_id, "year": candidature.year}
     params |= {"draft_id": draft_id} if draft_id else {}
     route_params = {"round_id": round_.id} if round_ else {"kind": candidature.kind.value}
     form_url = build_proposal_form_url(round_, candidature).partition("?")[0]
 
-    def build_download_url(paper: str, ending: str) -> str:
-        paper_url = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **route_params})}"
+    def build_download_url(paper: str) -> str:
+        paper_url = f"/proposals/papers/{paper}.docx?{urlencode({**params, **route_params})}"
         return f"{form_url}?{urlencode({'then': paper_url})}"
 
-    return {
-        paper.value: [(build_download_url(paper, "docx"), "Word"), (build_download_url(paper, "pdf"), "PDF")]
-        for paper in NominationPaper
-    }
+    return {paper.value: build_download_url(paper) for paper in NominationPaper}
 
 
 # --- submission ---

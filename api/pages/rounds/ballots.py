@@ -45,9 +45,12 @@ from suyton.domain.ballot.published import (
 from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
 from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import may_undo_last_act
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
-from suyton.domain.sitting.procedure import SittingStage
-from suyton.domain.sitting.state import Aside
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
 
@@ -74,6 +77,19 @@ def may_break_tie(tally: Tally | None, records: CaseQueries) -> bool:
     if not needs_second_ballot(tally):
         return True
     return any(records.get_nomination(line.nomination_id).is_closed for line in ties.list_open_ties(tally))
+
+
+_ACTS_OPENING_A_BALLOT = frozenset(
+    {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT, SittingAct.RECORD_PRESENCE, SittingAct.OPEN_ITEM}
+)
+
+
+def may_offer_undo(ctx: PageContext, case: BlocRound | Sitting) -> bool:
+    """Return whether the user may undo the case's last act; a ballot's opening only until somebody has voted."""
+    if not (case.last_act and may_undo_last_act(case, ctx.actor_for_forms, ctx.now)):
+        return False
+    opened = ctx.container.records.list_ballot_views(case.chain) if case.last_act.act in _ACTS_OPENING_A_BALLOT else ()
+    return not any(one.stage is BallotStage.OPEN and one.turnout.cast for one in opened)
 
 
 def list_candidate_options(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
@@ -186,9 +202,7 @@ def _find_own_pending_roll_entry(ctx: PageContext, view: BallotView) -> Voter | 
 def build_blank_vote_line_errors(form: Form, paper_sections: Iterable[BallotPaperSection]) -> FormErrors:
     choices = parse_vote_choices(form)
     blank = [one for part in paper_sections for one in part.candidates if part.is_choice_missing(one, choices)]
-    return FormErrors(
-        [FormError("unanswered", f"{CHOICE_FIELD_PREFIX}{one.nomination_id}", name=one.unit_name) for one in blank]
-    )
+    return FormErrors([FormError("unanswered", f"{CHOICE_FIELD_PREFIX}{one.nomination_id}") for one in blank])
 
 
 @router.post("/{ballot_id}/papers")

@@ -40,7 +40,7 @@ class Withdrawal:
     candidate: Candidate
     at: datetime
     is_displaced: bool = False
-    """Whether it did not withdraw, but corrected scores have cost its unit the lead."""
+    """True if the nomination left the ballot because its unit lost the top score in a correction."""
 
 
 @dataclass(frozen=True)

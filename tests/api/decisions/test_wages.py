@@ -49,12 +49,11 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         form = (await open_page(browser, "/signing")).form("sign")
         assert "39.870.000 đ" in read_words(form)
         await note_read(browser, id_, form)
-        assert (await open_page(browser, "/signing")).form("sign").value("decision_id") == id_
 
         await enter_wage(keeper, "2750000")
         page = await open_page(browser, "/signing")
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
-        assert page.form("sign").value("decision_id") == "", "it is read again"
+        assert page.form("sign").value("words") != form.value("words"), "the earlier page can no longer sign it"
         assert "43.330.000 đ" in read_words(page.form("sign"))
         refused = await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET}, 409)
         assert read_problem(refused) == (409, "read_otherwise")

@@ -1,5 +1,6 @@
 """What JavaScript adds: keyboard shortcuts, and notices of changes while a page is open."""
 
+import asyncio
 from collections.abc import AsyncIterator
 
 import pytest
@@ -117,3 +118,53 @@ async def test_without_script_the_form_says_first_what_happened_meanwhile(regist
     assert "Thiếu biên bản" in page.text
     answer = await send(clerk, page.form("return_for_supplement"), typed)
     assert (answer.status_code, bool(recorded.keys)) == (303, True)
+
+
+async def type_reason_of_return(page):
+    await page.goto(f"/nominations/{CASE}")
+    await page.locator("details.act:has(#return_for_supplement) > summary").click()
+    reason = page.locator("#return_for_supplement [name=reason]")
+    await reason.press_sequentially("Thiếu biên bản")
+    return reason
+
+
+async def find_other_document(page):
+    await page.locator("#papers .downloads summary").click()
+    return page.locator("#papers .downloads details a").first
+
+
+@needs_chromium
+async def test_another_document_opens_beside_the_form_that_is_being_typed(page):
+    reason = await type_reason_of_return(page)
+    await page.evaluate("window.isSamePage = true")
+    other = await find_other_document(page)
+    name = await other.inner_text()
+    await other.click()
+    await expect(page.locator("#papers [aria-current]")).to_have_text(name)
+    await expect(reason).to_have_value("Thiếu biên bản")
+    assert await page.evaluate("window.isSamePage")
+
+
+@needs_chromium
+async def test_a_tab_that_is_clicked_at_once_waits_for_the_draft(page):
+    async def answer_slowly(route):
+        await asyncio.sleep(1)
+        await route.continue_()
+
+    await page.route("**/acts/return_for_supplement", answer_slowly)
+    reason = await type_reason_of_return(page)
+    await page.locator(".tabs a[href$='/history']").click()
+    await page.wait_for_url("**/history")
+    await expect(reason).to_have_value("Thiếu biên bản")
+
+
+@needs_chromium
+async def test_without_javascript_another_document_opens_in_a_new_tab(browser, app):
+    async with served(app) as site, window(browser, site) as page:
+        await enter(page, "so-noi-vu")
+        reason = await type_reason_of_return(page)
+        other = await find_other_document(page)
+        async with page.context.expect_page() as opened:
+            await other.click()
+        await (await opened.value).wait_for_url("**?paper=*")
+        assert await reason.input_value() == "Thiếu biên bản"

@@ -519,6 +519,15 @@ async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(offi
     assert (await browser.get(f"{draft}/papers/issued?page=1")).status_code == 200
 
 
+async def test_a_number_that_is_taken_is_refused_before_the_comparison(office, browser):
+    first, _ = await office.draft("Ma Văn Trước")
+    assert (await office.enter(first, number=909, **await office.scan(await office.print_draft(first)))).is_success
+    second, _ = await office.draft("Ma Văn Sau")
+    refused = await review(browser, second, await office.print_draft(second), number="909")
+    assert refused.status_code == 409
+    assert "909/QĐ-UBND" in read_page(refused.text).words
+
+
 async def test_without_a_print_a_change_during_the_review_is_shown_again(office, browser):
     draft, _ = await office.draft("Ma Văn Tám")
     reviewed = await review(browser, draft, build_plain_pdf("printed elsewhere"), number="808")

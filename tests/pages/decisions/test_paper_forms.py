@@ -101,7 +101,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
     answer = await visitor.post(form.action, data=given)
     (candidate,) = populated.database.records.get_round("2024.kinh-te").slate
     assert answer.status_code == 422
-    assert f"Chưa có ý kiến về {candidate.unit_name}" in answer.text
+    assert f"{candidate.unit_name}: Hãy chọn một ý kiến." in answer.text
     line = f"cast-choice:{candidate.nomination_id}"
     assert f'href="#{line}"' in answer.text
     assert f'id="{line}"' in answer.text

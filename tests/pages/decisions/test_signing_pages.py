@@ -3,6 +3,8 @@
 import re
 from datetime import UTC, datetime
 
+import pytest
+
 from api.pages.base import context
 from api.pages.decisions import signing
 from suyton.domain.decision.signing import BatchAct, create_signing_batch
@@ -19,7 +21,6 @@ async def test_each_person_is_given_what_lies_before_them(clerk):
     assert "publish" not in signer.fields
     records = (await open_as(clerk, "van-thu", "/signing")).form("issue")
     assert records.fields["publish"] == ["yes"]
-    assert records.fields["decision_id"] == [""]
     page = await open_as(clerk, "so-noi-vu", "/signing")
     assert "Không có văn bản nào chờ ký" in page.text
 
@@ -40,32 +41,36 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
         assert expected in page_text, expected
 
 
-async def test_only_what_its_reader_says_is_read(clerk, populated):
+async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(clerk, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.correcting("d-7", "d-0", populated.database.cases.load_nominations(names))
-    await sign_in(clerk, "pho-chu-tich")
-    for _ in range(3):
-        await open_page(clerk, "/signing")
-        page = await open_page(clerk, "/signing?act=sign&decision_id=d-7")
-    assert page.form("sign").value("decision_id") == "", "looking at a page reads nothing"
-    answer = await send(clerk, page.form("note_read"), {})
-    assert (answer.status_code, answer.headers["location"]) == (303, "/signing?act=sign")
-    page = await open_page(clerk, "/signing")
-    assert page.form("sign").value("decision_id") == "d-7"
-    assert page.form("sign").value("here") == "d-1", "the next that is unread"
+    page = await open_as(clerk, "pho-chu-tich", "/signing")
     assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words
-    every = await open_page(clerk, "/signing/all?act=sign")
-    assert "Ký 2 văn bản" in every.headings
-    form = every.form("sign")
-    assert (form.value("decision_id"), form.value("unread")) == ("d-7", "d-1")
-    answer = await send(clerk, form, {"secret": ""})
+    form = (await open_page(clerk, "/signing/all?act=sign")).form("sign")
+    listed = {one.partition(":")[0]: one for one in form.untouched["listed"]}
+    assert listed.keys() == {"d-1", "d-7"}
+    answer = await send(clerk, form, {"listed": listed["d-7"], "secret": ""})
     assert answer.status_code == 422
-    assert read_page(answer.text).headings == ["Ký 2 văn bản"]
+    assert read_page(answer.text).form("sign").untouched["listed"] == [listed["d-7"]]
+    outdated = await send(clerk, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
+    assert "đã thay đổi sau khi đọc" in outdated.text
     assert "leave" not in page.acts
     await clerk.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
     page = await open_page(clerk, "/signing")
     assert "xem lại trước" not in page.text
     assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
+
+
+@pytest.mark.parametrize(("ticked", "carried"), [(["yes"], "yes"), ([], "no")])
+async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_form(visitor, ticked, carried):
+    form = (await open_as(visitor, "van-thu", "/signing")).form("issue")
+    typed = form.untouched | {"publish": ticked}
+    review = await visitor.post("/signing/all", data=typed, follow_redirects=True)
+    batch = read_page(review.text).form("issue")
+    assert batch.untouched["publish"] == [carried]
+    for refused, kept in ((typed | {"which": "this"}, ticked), (batch.untouched, [carried])):
+        answer = await visitor.post("/signing", data=refused)
+        assert read_page(answer.text).form("issue").untouched["publish"] == kept
 
 
 async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):
@@ -91,7 +96,7 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says
     before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
     for typed, status, message in (
-        ({"decision_id": "", "secret": "x"}, 422, "Hãy đọc ít nhất một văn bản"),
+        ({"which": "listed", "secret": "x"}, 422, "Hãy chọn ít nhất một văn bản"),
         ({"which": "this", "secret": ""}, 422, "Hãy nhập mật khẩu hoặc mã PIN"),
         ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),
         ({"which": "this", "secret": "x"}, 422, "không đúng nên chưa ký"),

@@ -105,7 +105,7 @@ async def test_an_unchanged_citation_follows_the_form(visitor):
     form = (await open_page(visitor, url)).form("propose")
     again = read_page((await send_form(visitor, form, {"review": "look"})).text).form("propose")
     assert again.untouched["merit"][0] == "Đã lập thành tích xuất sắc đột xuất: Cứu người"
-    assert "Soạn tờ trình (Word)" in again.text
+    assert "Tải tờ trình soạn sẵn để ký (Word)" in again.text
 
 
 async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, proposed):

@@ -7,11 +7,13 @@ import pytest
 
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
-from suyton.domain.sitting.requests import Postpone, RecordPresence
+from suyton.domain.request import get_request_name
+from suyton.domain.sitting.requests import Postpone, RecordPresence, TakeBackSittingAct
 from suyton.domain.sitting.state import Guest
 from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
 
 WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
@@ -60,7 +62,7 @@ async def test_a_sitting_is_named_by_its_subject(visitor, populated):
     await sign_in(visitor, "thu-ky")
     assert re.search(f"<h1>[^<]*{item.unit_name}</h1>", (await visitor.get("/sittings/s-3")).text)
     for url, fragment in (("/tasks", ""), ("/tasks", "#record_presence"), ("/sittings", "")):
-        assert re.search(f'href="/sittings/s-3{fragment}">[^<]*{item.unit_name}</a>', (await visitor.get(url)).text)
+        assert re.search(f'href="/sittings/s-3{fragment}">[^<]*{item.unit_name} ?<', (await visitor.get(url)).text)
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
@@ -121,3 +123,19 @@ async def test_the_confirmation_of_a_cancellation_says_which_sitting(clerk):
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("cancel")
     review = await open_review(clerk, form, {"reason": "Hoãn"})
     assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", review.words)
+
+
+async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, populated):
+    (line, *_) = populated.database.records.get_sitting("s-2").tally.lines
+    words = (await open_as(visitor, "thu-ky", "/sittings/s-2/wall")).words
+    assert re.search(f"{line.unit_name} Bằng khen {line.yes}/15", words)
+
+
+async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(registrar, tmp_path):
+    meeting = registrar.attended(registrar.database.records.get_sitting("s-3"))
+    registrar.box_opened(meeting)
+    async with visit(await build_app(registrar.database, tmp_path)) as visitor:
+        before = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
+        registrar.cast(meeting.ballot_id, meeting.agenda, meeting.present[:1])
+        after = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
+    assert before - after == {get_request_name(TakeBackSittingAct)}

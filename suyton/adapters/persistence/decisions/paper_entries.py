@@ -15,7 +15,13 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
-from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
+from suyton.adapters.persistence.tables.cases import (
+    DecisionFileRow,
+    DecisionPrintRow,
+    DecisionRow,
+    NominationRow,
+    NumberGivenRow,
+)
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
@@ -24,7 +30,7 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
 from suyton.domain.decision.prints import Print
 from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
-from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
+from suyton.domain.errors import DrafterCannotIssue, NumberTaken, ScanIsDraft, ScanTaken
 from suyton.domain.final_check.repeats import Progress
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
@@ -58,7 +64,17 @@ class PaperEntries(Queries):
         with self._transactions.open_read_session() as session:
             stored = session.get_one(DecisionRow, step.state.id).state
             check_signer_is_not_drafter(session, step, stored)
-            return check_paper_entry_step(session, step, stored).state
+            after = check_paper_entry_step(session, step, stored).state
+            _check_number_free(session, after)
+            return after
+
+
+def _check_number_free(session: Session, decision: Decision) -> None:
+    """Raise NumberTaken if another paper has the decision's number. The entry itself finds that out by taking it."""
+    series = decision.province_id, get_decision_date(decision).year, decision.symbol
+    given = session.get(NumberGivenRow, (*series, int(decision.number.partition("/")[0])))
+    if given and given.decision_id != decision.id:
+        raise NumberTaken(number=decision.number)
 
 
 def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:

@@ -2,11 +2,14 @@
 
 import csv
 import re
+from dataclasses import replace
 from io import BytesIO, StringIO
 
 import pytest
 from openpyxl import load_workbook
 
+from suyton.adapters.features.reports.store import Pace
+from suyton.domain.nomination.procedure import NominationStage
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 
@@ -43,3 +46,21 @@ async def test_api_clients_get_the_same_figures_within_their_visibility(visitor)
     assert own["years"] == {"2023": 1}
     await sign_in(visitor, "so-xay-dung")
     assert (await visitor.get("/api/v1/statistics")).json()["honoured"] == []
+
+
+@pytest.mark.parametrize(("days", "drawn"), [((0.02, 0.4), 0), ((0.4, 12), 1), ((2, 12), 2)])
+async def test_a_time_under_a_day_is_not_drawn(visitor, app, monkeypatch, days, drawn):
+    records = type(app.state.container.records)
+    compute, stages = records.compute_statistics, (NominationStage.IN_APPRAISAL, NominationStage.IN_SIGNING)
+    pace = Pace(3, dict(zip(stages, days, strict=True)))
+    monkeypatch.setattr(records, "compute_statistics", lambda *given: replace(compute(*given), pace=pace))
+    await sign_in(visitor, "so-noi-vu")
+    chart = (await visitor.get("/statistics")).text.partition('aria-labelledby="pace"')[2].partition("</section>")[0]
+    assert chart.count("<rect") == drawn
+    assert not re.search(r"\b0(,\d)? ngày", chart)
+
+
+async def test_an_award_keeps_its_colour_whatever_its_share(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    page = (await visitor.get("/statistics?year=2023&award_id=provincial_emulation_flag")).text
+    assert re.search(r'class="flag"/></svg> Cờ thi đua', page)
