@@ -14,7 +14,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.assignment import Assign, RevokeAssignment
-from suyton.domain.errors import Unknown
+from suyton.domain.errors import IdempotencyKeyReused, Unknown
 
 
 @dataclass
@@ -23,6 +23,8 @@ class AssignmentActs:
     file_access: FileAccess
 
     async def assign(self, actor: Actor, key: str, request: Assign) -> Receipt:
+        with suppress(IdempotencyKeyReused):  # the same act, sent twice at once, has meanwhile chosen the start
+            return await run_in_threadpool(self._record_assignment, actor, key, request)
         return await run_in_threadpool(self._record_assignment, actor, key, request)
 
     def revoke(self, assignment_id: str, key: str, request: RevokeAssignment) -> Receipt:

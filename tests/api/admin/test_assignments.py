@@ -216,3 +216,19 @@ async def test_what_the_chairman_gave_himself_is_not_voided(client_without_tempo
     path = f"/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}/revocation"
     voiding = {"reason": "Nhầm", "from_start": True}
     assert read_problem(await chairman.act(path, voiding)) == (409, "assignment_not_entered")
+
+
+async def test_an_authority_without_a_start_that_is_sent_twice_at_once_gets_one_receipt(
+    client_without_temporal, sqlite_database, monkeypatch
+):
+    chairman, key = await sign_in_client(client_without_temporal, "chu-tich"), make_unique_key()
+    first = await chairman.do("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key)
+
+    def read_before_the_twin_commits(*_):
+        monkeypatch.undo()
+        return ()
+
+    monkeypatch.setattr(type(sqlite_database.accounts), "list_signing_assignments", read_before_the_twin_commits)
+    assert await chairman.do("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key) == first
+    other = await chairman.act("/assignments", ASSIGNMENT_BODY, key=key)
+    assert read_problem(other) == (409, "idempotency_key_reused")
