@@ -1,4 +1,4 @@
-// The keyboard, ticks for many rows, file fields, and links that replace a part of the page. The page itself lists the
+// The keyboard, ticks for many rows, forms, and links that replace a part of the page. The page itself lists the
 // keys with what they do, and exactly what stands there is bound.
 import "./drafts.js";
 import { page } from "./live.js";
@@ -108,4 +108,16 @@ document.addEventListener("click", async (event) => {
   old.replaceWith(fresh);
   fresh.querySelector("[aria-current]").focus({ preventScroll: true });
   history.replaceState(null, "", link.href);
+});
+
+// A box that was unticked stays so on the next pages of this tab, as while a clerk reads one decision after another.
+for (const box of document.querySelectorAll("input[data-stays-off]")) {
+  if (sessionStorage.getItem(box.name) === "false") box.checked = false;
+  box.addEventListener("change", () => sessionStorage.setItem(box.name, box.checked));
+}
+
+// An act's form comes into sight when the user unfolds it.
+document.addEventListener("click", ({ target }) => {
+  const act = target.closest("details.act:not([open]) > summary")?.parentElement;
+  if (act) requestAnimationFrame(() => act.scrollIntoView({ block: "nearest" }));
 });

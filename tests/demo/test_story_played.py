@@ -82,7 +82,7 @@ async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played)
         r"Provincial certificate of merit +Sở Văn hóa, Thể thao và Du lịch\n +Sở Lao động",
         r"so-van-hoa +A department +Update the dossier$",
         r"pho-chu-tich +The vice-chairman +Sign the decision$",
-        r"kiem-toan +An auditor +Reads every case",
+        r"kiem-toan +An auditor +Ask who approved",
         *map(re.escape, PAGES.values()),
     ):
         assert re.search(expected, output, re.MULTILINE), expected
@@ -214,7 +214,7 @@ async def test_no_audit_entry_reveals_a_vote(played):
         ("uy-vien-01", {"cast"}),
         ("uy-vien-15", {"give_opinion"}),
         ("pho-chu-tich", {"sign"}),
-        ("chu-tich", {"sign"}),
+        ("van-thu", {"issue"}),
     ],
 )
 async def test_the_second_round_leaves_something_waiting_for_each_role(reader, login, acts):

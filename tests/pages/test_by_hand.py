@@ -52,8 +52,9 @@ async def propose(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.follow("Đề nghị khen thưởng")
+        await unit.page.get_by_role("button", name="Bằng khen").click()
         await unit.page.get_by_role("button", name="Cờ thi đua").click()
-        await expect(unit.page.get_by_role("button", name="Cờ thi đua", pressed=True)).to_be_visible()
+        await expect(unit.page.get_by_role("heading", name="Cờ thi đua", level=1)).to_be_visible()
         papers = {
             f"paper:{kind}": f"{kind}.pdf" for kind in ("submission_letter", "achievement_report", "selection_minutes")
         }

@@ -24,7 +24,7 @@ from api.features.list_import.context import ImportContext
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
-from api.pages.base.demo_guide import TourProgress, find_tour_under_way
+from api.pages.base.demo_guide import VISITOR_COOKIE, TourProgress, find_tour_under_way
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -38,6 +38,7 @@ from api.pages.base.forms import (
 )
 from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
+from api.services.papers.sources import Reader
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from api.services.queries.explanations import DeadlineSources
 from api.services.queries.seats import with_current_seats
@@ -197,12 +198,14 @@ class PageContext(PageFormatter):
             return False
         return has_signer_left(self.container.database.accounts.get_actor(decision.signer_id), decision, self.today)
 
+    @property
+    def reader(self) -> Reader:
+        return Reader(self.actor, self.now, self.visibility)
+
     def load_case_summaries(self, cases: Collection[Nomination]) -> dict[str, CaseSummary]:
         if self.on:
             return load_case_summaries(self.queries_as_of_day, self.container.rulebooks, self.visibility, cases)
-        return load_summaries_for_today(
-            self.container.database, self.container.rulebooks, self.visibility, cases, self.now
-        )
+        return load_summaries_for_today(self.container.database, self.container.rulebooks, self.reader, cases)
 
     def get_employing_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
@@ -257,6 +260,10 @@ class PageContext(PageFormatter):
     @cached_property
     def demo_tour(self) -> TourProgress | None:
         return find_tour_under_way(self.container, self.now)
+
+    @property
+    def follows_demo_tour(self) -> bool:
+        return self.request.cookies.get(VISITOR_COOKIE) == self.actor.account_id
 
     @property
     def is_on_demo_tour(self) -> bool:

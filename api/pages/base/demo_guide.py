@@ -24,6 +24,8 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.task import Task
 
 AWARD_ID = "provincial_certificate_of_merit"
+VISITOR_COOKIE = "suyton_tour"
+"""The account as which the tour last signed this browser in. With any other role, the visitor has left the tour."""
 STEPS = ("unit", "bloc", "appraisal", "council", "signature", "issue", "history")
 GUIDE_STAYS = timedelta(minutes=15)
 """How long after a case has ended the guide still leads to its history and its certificate."""

@@ -28,6 +28,7 @@ from api.pages.history.questions import (
     describe_filters,
     parse_filter_time,
     read_question,
+    suggest_questions_for_namesakes,
 )
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
@@ -132,6 +133,7 @@ def _render_declined(ctx: PageContext, question: str, reading: QuestionReading) 
         "history_declined.html",
         question=question,
         reading=reading,
+        rewordings=suggest_questions_for_namesakes(ctx, question, reading),
         choices=_map_filter_choices(ctx),
         chosen=chosen,
         described=describe_filters(ctx, chosen),

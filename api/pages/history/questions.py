@@ -53,6 +53,8 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
 _QUESTION_PARTICLE = re.compile(r"\b(kh[oô]ng|ch[uư]a)\W*$", re.IGNORECASE)
 """At the end, these words only make a sentence a question. Elsewhere they negate it."""
 
+_SHORTEST_AWARD_NAMES = {"provincial_emulation_flag": ("flag",), "provincial_certificate_of_merit": ("certificate",)}
+
 DATE_PARAMS = ("since", "until", "before")
 
 
@@ -81,6 +83,16 @@ def read_question(ctx: PageContext, question: str) -> QuestionReading:
     if reading.is_declined:
         return reading
     return replace(reading, url=f"{path}?{urlencode({**params, 'question': question})}")
+
+
+def suggest_questions_for_namesakes(ctx: PageContext, question: str, reading: QuestionReading) -> list[str]:
+    """Reword the question for each account that shares a name in it."""
+    names = {label: label.rpartition(" (")[0] for label in ctx.name_lookup.names_by_account_id.values()}
+    return [
+        re.sub(re.escape(name), label.replace("\\", r"\\"), question, flags=re.IGNORECASE)
+        for label, name in names.items()
+        if name.lower() in question.lower() and any(one.lower() in name.lower() for one in reading.unknown_words)
+    ]
 
 
 def _describe_unused_filters(ctx: PageContext, unused: Mapping[str, str]) -> tuple[str, ...]:
@@ -209,7 +221,12 @@ def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
         "award_id": [
             (award_id, name)
             for award_id, full in ctx.award_choices
-            for name in (full, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
+            for name in (
+                full,
+                ctx.get_label("award_short", award_id),
+                *ALIASES_BY_CODE.get(award_id, ()),
+                *_SHORTEST_AWARD_NAMES.get(award_id, ()),
+            )
         ],
         "act": [
             (action, word)

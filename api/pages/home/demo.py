@@ -11,7 +11,15 @@ from starlette.responses import RedirectResponse, Response
 from api.errors import SignInRefused
 from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.context import AnyContext, PageContext, SignedIn
-from api.pages.base.demo_guide import AWARD_ID, STEPS, TourProgress, TourStep, list_demo_roles, list_tours
+from api.pages.base.demo_guide import (
+    AWARD_ID,
+    STEPS,
+    VISITOR_COOKIE,
+    TourProgress,
+    TourStep,
+    list_demo_roles,
+    list_tours,
+)
 from api.pages.nominations.proposals import build_draft_url
 from api.web.auth.identity import authenticate_with_password
 from api.web.container import Container
@@ -70,7 +78,9 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
         account = await authenticate_with_password(ctx.request, step.login, demonstration.password, ctx.now)
     except SignInRefused:
         return await run_in_threadpool(_render_front_page, ctx, ctx.say("fault.not_signed_in"))
-    return await run_in_threadpool(complete_sign_in, ctx, account, step.address)
+    response = await run_in_threadpool(complete_sign_in, ctx, account, step.address)
+    response.set_cookie(VISITOR_COOKIE, account.id, httponly=True)
+    return response
 
 
 def _load_tour(container: Container, bloc_id: str) -> TourProgress | None:

@@ -49,7 +49,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
-from suyton.domain.round.scores import count_scores_awaited
+from suyton.domain.round.scores import count_scores_awaited, count_unchecked_scores, is_adoption_due
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
@@ -298,6 +298,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         missed=missed,
         open_round_ids={one.id for one in rounds},
         scores_awaited={one.id: count_scores_awaited(one, ctx.now) for one, _ in led},
+        unchecked={one.id: 0 if is_adoption_due(one, ctx.now) else count_unchecked_scores(one) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
         cases=alike[:MOST_SHOWN],

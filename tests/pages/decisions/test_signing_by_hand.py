@@ -1,4 +1,4 @@
-"""Many decisions signed by hand, in a real browser: some read, signed, watched, all issued."""
+"""Many decisions signed by hand, in a real browser: some ticked, signed, watched, all issued."""
 
 import pytest
 
@@ -13,39 +13,46 @@ pytestmark = pytest.mark.exhaustive
 
 @needs_chromium
 @pytest.mark.timeout(120)
-async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(
+async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_each(
     service_after_story, anonymous_client, browser
 ):
-    first, _, last = await drafted(anonymous_client, "chu-tich", "chu-tich", "chu-tich")
+    first, middle, last = await drafted(anonymous_client, "chu-tich", "chu-tich", "chu-tich")
     async with open_browser_as(browser, service_after_story.base_url, "chu-tich") as chairman:
-        for decision in (first, last):
-            await chairman.open(f"/signing?decision_id={decision}")
-            await chairman.assert_sees("Sửa đổi")
-            await press(chairman, "Đã đọc, xem văn bản sau")
-        await confirm(chairman, "0000", "Ký 2 văn bản đã đọc")
+        await chairman.open(f"/signing?decision_id={first}")
+        await chairman.assert_sees("Sửa đổi")
+        await review_all(chairman)
+        for box in await chairman.page.locator('[name="listed"]').all():
+            await box.set_checked((await box.get_attribute("value")).startswith((first, last)))
+        await confirm(chairman, "0000")
         await chairman.assert_sees("không đúng nên chưa ký")
-        await confirm(chairman, KEY_PASSWORD, "Ký 2 văn bản đã đọc")
+        await confirm(chairman, KEY_PASSWORD)
         await chairman.page.wait_for_url("**/signing/*")
         await chairman.assert_sees("Đã ký 2/2 văn bản", "Đã xong")
-        await chairman.follow("Làm tiếp")
+        await chairman.open(f"/signing?decision_id={middle}")
         await chairman.do("send_back", {"reason": "Thử xong"})
         await chairman.assert_sees("Không có văn bản nào chờ ký")
     async with open_browser_as(browser, service_after_story.base_url, "van-thu") as clerk:
         await clerk.open("/signing")
-        await clerk.follow("xem lại trước")
-        await confirm(clerk, KEY_PASSWORD, "Ban hành")
+        await clerk.page.locator('[name="publish"]').uncheck()
+        await clerk.open(f"/signing?decision_id={last}")
+        await review_all(clerk)
+        await confirm(clerk, KEY_PASSWORD)
         await clerk.page.wait_for_url("**/signing/*")
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
     issued = service_after_story.database.records.find_decisions_by_id([first, last]).values()
-    assert {one.stage for one in issued} == {DecisionStage.ISSUED}
+    assert {(one.stage, one.is_public) for one in issued} == {(DecisionStage.ISSUED, False)}
 
 
-async def confirm(person: Hand, secret: str, button: str) -> None:
+async def review_all(person: Hand) -> None:
+    await press(person, 'button[formaction="/signing/all"]')
+
+
+async def confirm(person: Hand, secret: str) -> None:
     """Type the PIN and sign."""
     await person.page.locator('[name="secret"]').fill(secret)
-    await press(person, button)
+    await press(person, "button.main")
 
 
 async def press(person: Hand, button: str) -> None:
     async with person.page.expect_navigation():
-        await person.page.locator("main").get_by_role("button", name=button).click()
+        await person.page.locator(f"main {button}").click()

@@ -61,16 +61,16 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(clerk, popula
     assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
 
 
-@pytest.mark.parametrize(("ticked", "carried"), [(["yes"], "yes"), ([], "no")])
-async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_form(visitor, ticked, carried):
+@pytest.mark.parametrize("ticked", [["yes"], []])
+async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_form(visitor, ticked):
     form = (await open_as(visitor, "van-thu", "/signing")).form("issue")
     typed = form.untouched | {"publish": ticked}
     review = await visitor.post("/signing/all", data=typed, follow_redirects=True)
     batch = read_page(review.text).form("issue")
-    assert batch.untouched["publish"] == [carried]
-    for refused, kept in ((typed | {"which": "this"}, ticked), (batch.untouched, [carried])):
+    assert batch.untouched["publish"] == ticked
+    for refused in (typed | {"which": "this"}, batch.untouched):
         answer = await visitor.post("/signing", data=refused)
-        assert read_page(answer.text).form("issue").untouched["publish"] == kept
+        assert read_page(answer.text).form("issue").untouched["publish"] == ticked
 
 
 async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):

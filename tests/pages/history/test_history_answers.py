@@ -179,6 +179,15 @@ async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_si
     )
 
 
+async def test_a_name_that_two_accounts_have_leads_to_a_question_for_each(visitor):
+    await sign_in(visitor, "kiem-toan")
+    declined = await visitor.get("/history", params={"q": "What did Vi Thị Hoài An approve?"}, follow_redirects=True)
+    urls = re.findall(r'href="(/history\?q=[^"]+)"', declined.text)
+    answered = [(await visitor.get(url, follow_redirects=True)).url.params.get("account_id") for url in urls]
+    assert len(answered) == 2
+    assert "pho-chu-tich" in answered
+
+
 async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor):
     await sign_in(visitor, "kiem-toan")
     page = await open_page(visitor, "/history?act=approved&account_id=so-noi-vu&year=2023")
