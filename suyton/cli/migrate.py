@@ -6,6 +6,7 @@ from pathlib import Path
 
 import click
 from click.core import ParameterSource
+from sqlalchemy.exc import OperationalError
 
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.persistence.database import Database
@@ -40,7 +41,18 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: 
             database.order.skip_positions_after_restore()
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)
+            _check_service_password(settings.database_url)
         load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
+
+
+def _check_service_password(url: str) -> None:
+    """Fail on a wrong password, with which the API and the workers would wait for ever."""
+    with Database.connect(url) as database:
+        try:
+            database.engine.connect().close()
+        except OperationalError as error:
+            if "password authentication failed" in str(error):  # the role may not be allowed from this machine at all
+                raise
 
 
 def _read_settings(environ: Mapping[str, str], home: Path) -> DatabaseSettings:

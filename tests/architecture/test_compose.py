@@ -242,3 +242,12 @@ def test_doctor_asks_the_api_in_its_container():
 def test_temporal_refuses_an_id_that_its_tables_cannot_hold():
     limits = yaml.safe_load(compose()["configs"]["temporal-limits.yaml"]["content"])
     assert limits["limit.maxIDLength"] == [{"value": MAX_TEMPORAL_ID_BYTES}]
+
+
+def test_backups_reach_a_folder_of_the_host():
+    assert "./backups:/backups" in map(fill, compose()["services"]["backup"]["volumes"])
+
+
+@pytest.mark.parametrize("service", ["migrate", "temporal-tables"])
+def test_a_wrong_password_ends_the_start(service):
+    assert compose()["services"][service].get("restart", "no") == "no"

@@ -1,0 +1,51 @@
+#!/bin/sh
+# Create the secrets, folders and payload keys that docker-compose.yml needs. Run it as root.
+# It adds what is missing and replaces nothing, so it is safe to run again.
+set -eu
+cd "$(dirname "$0")/.."
+
+# Compose also accepts `export NAME=value`, `NAME = value` and `NAME: value`.
+find_setting() { grep -E "^ *(export +)?$1 *[=:]" .env; }
+has_setting() { find_setting "$1" > /dev/null; }
+read_setting() { find_setting "$1" | tail -n 1 | sed 's/^[^=:]*[=:] *//; s/ #.*//' | tr -d "\"'\r"; }
+add_setting() { has_setting "$1" || echo "$1=$2" >> .env; }
+add_folder() { [ -d "$1" ] || install -d -o 10001 -m 700 "$1"; }
+
+case ${1-https://} in
+    http://* | https://*) ;;
+    *) echo "Usage: $0 [PUBLIC_URL], such as https://thidua.example.vn" >&2; exit 2 ;;
+esac
+
+touch .env
+chmod 600 .env
+[ -z "$(tail -c 1 .env)" ] || echo >> .env
+
+for name in SUYTON_DB_PASSWORD SERVICE_DB_PASSWORD TEMPORAL_DB_PASSWORD; do
+    add_setting $name "$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')"
+done
+
+if [ $# -gt 0 ]; then
+    add_setting SUYTON_PUBLIC_URL "$1"
+    [ "$(read_setting SUYTON_PUBLIC_URL)" = "$1" ] || echo "SUYTON_PUBLIC_URL is set already; change it in .env." >&2
+fi
+
+backups=$(read_setting BACKUP_DIR)
+for folder in config config/trust config/trust/roots config/trust/intermediates config/trust/crls signing-keys; do
+    add_folder $folder
+done
+add_folder "${backups:-backups}"
+chown 10001 "${backups:-backups}"
+
+# New keys could not decrypt the cases of an installation that has lost its own.
+if ! has_setting SUYTON_PAYLOAD_KEYS_FILE; then
+    if [ ! -e config/payload.keys ]; then
+        chown 10001 config # Docker creates a missing folder for root
+        docker compose run --build --rm --no-deps -v "$PWD/config:/new" api payload-keys new /new/payload.keys
+    fi
+    add_setting SUYTON_PAYLOAD_KEYS_FILE /etc/suyton/payload.keys
+elif [ "$(read_setting SUYTON_PAYLOAD_KEYS_FILE)" = /etc/suyton/payload.keys ] && [ ! -e config/payload.keys ]; then
+    echo "config/payload.keys is missing. Copy it back, or remove SUYTON_PAYLOAD_KEYS_FILE from .env to get new keys." >&2
+    exit 1
+fi
+
+echo "Keep a copy of .env and config/ elsewhere. Start the service with: docker compose up --build -d"

@@ -1,0 +1,70 @@
+"""deploy/compose-setup.sh creates what is missing and replaces nothing. Docker and the change of owner are stand-ins."""
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+SCRIPT = Path(__file__).parents[2] / "deploy/compose-setup.sh"
+URL = "https://thidua.example.vn"
+STAND_INS = {
+    "docker": 'case "$*" in *"api payload-keys new /new/payload.keys") echo $$ > config/payload.keys;; *) exit 1;; esac',
+    "install": 'if [ "$1" = -d ]; then shift 3; set -- -d "$@"; fi; PATH=${PATH#*:} exec install "$@"',
+    "chown": "",
+}
+
+
+@pytest.fixture
+def checkout(tmp_path, monkeypatch):
+    for folder in ("deploy", "bin"):
+        (tmp_path / folder).mkdir()
+    shutil.copy(SCRIPT, tmp_path / "deploy")
+    for name, script in STAND_INS.items():
+        (tmp_path / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / "bin" / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
+    return tmp_path
+
+
+def set_up(checkout, *arguments):
+    return subprocess.run([checkout / "deploy/compose-setup.sh", *arguments], capture_output=True, text=True)
+
+
+def read_settings(checkout):
+    return dict(line.split("=", 1) for line in (checkout / ".env").read_text().splitlines())
+
+
+def test_a_second_run_changes_nothing(checkout):
+    assert set_up(checkout, URL).returncode == 0
+    settings, keys = read_settings(checkout), (checkout / "config/payload.keys").read_text()
+    assert len({value for name, value in settings.items() if name.endswith("_DB_PASSWORD") and len(value) == 32}) == 3
+    assert (settings["SUYTON_PUBLIC_URL"], settings["SUYTON_PAYLOAD_KEYS_FILE"]) == (URL, "/etc/suyton/payload.keys")
+    assert (checkout / ".env").stat().st_mode & 0o777 == 0o600
+    assert all((checkout / one).is_dir() for one in ("backups", "signing-keys", "config/trust/roots"))
+
+    again = set_up(checkout, "https://other.example.vn")
+    assert (again.returncode, "set already" in again.stderr) == (0, True)
+    assert (read_settings(checkout), (checkout / "config/payload.keys").read_text()) == (settings, keys)
+
+
+def test_a_hand_written_file_keeps_its_values(checkout):
+    (checkout / ".env").write_text("BACKUP_DIR=./disk/copies\nexport SUYTON_DB_PASSWORD=mine")
+    assert set_up(checkout).returncode == 0
+    assert [value for name, value in read_settings(checkout).items() if "SUYTON_DB_PASSWORD" in name] == ["mine"]
+    assert "TEMPORAL_DB_PASSWORD" in read_settings(checkout)
+    assert (checkout / "disk/copies").is_dir()
+
+
+def test_lost_payload_keys_are_not_replaced_by_new_ones(checkout):
+    set_up(checkout)
+    (checkout / "config/payload.keys").unlink()
+    again = set_up(checkout)
+    assert (again.returncode, "Copy it back" in again.stderr) == (1, True)
+    assert not (checkout / "config/payload.keys").exists()
+
+
+def test_an_argument_that_is_no_url_changes_nothing(checkout):
+    assert set_up(checkout, "--help").returncode == 2
+    assert not (checkout / ".env").exists()
