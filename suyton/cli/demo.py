@@ -43,9 +43,13 @@ def serve(language: Language, **options: Any) -> int:
 
     from suyton.cli.serve import ServeOptions, run_embedded_service
 
-    keys = click.get_current_context().obj.get("SUYTON_PAYLOAD_KEYS_FILE")
+    environ = click.get_current_context().obj
+    keys = environ.get("SUYTON_PAYLOAD_KEYS_FILE")
+    inside = click.BOOL(environ.get("SUYTON_WEBHOOKS_INSIDE") or False)
     return run_embedded_service(
-        ServeOptions(language=language, payload_keys_file=Path(keys) if keys else None, **options)
+        ServeOptions(
+            language=language, payload_keys_file=Path(keys) if keys else None, webhooks_inside=inside, **options
+        )
     )
 
 

@@ -78,6 +78,7 @@ class ServeOptions:
     language: Language = "vi"
     payload_keys_file: Path | None = None
     """Used instead of the folder's own key file."""
+    webhooks_inside: bool = False
 
     @property
     def base_url(self) -> str:
@@ -114,6 +115,10 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         demo_id = "" if options.is_empty else options.province_id
         rulebooks = await asyncio.to_thread(migrate_and_seed_database, database, store, demo_id)
         demonstration = province.find_demo_province_id(database)
+        for folder in (instance.signing_keys_dir, instance.trusted_authorities_dir):
+            folder.mkdir(mode=0o700, exist_ok=True)
+        if demonstration and options.is_empty:
+            options.print_message("not_empty", folder=instance.home)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
         keys = _load_or_create_payload_keys(instance, database, options.payload_keys_file)
@@ -304,6 +309,7 @@ def _build_settings(options: ServeOptions, instance: StateFolder, temporal: Temp
         public_url=options.base_url,
         api_host=options.host,
         api_port=options.port,
+        webhooks_inside=options.webhooks_inside,
         cookie_secure=False,  # plain HTTP on this machine
     )
 

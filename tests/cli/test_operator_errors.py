@@ -168,3 +168,18 @@ def test_migrate_refuses_a_folder_that_it_would_not_use(tmp_path, capsys):
     assert ("either --var or SUYTON_DATABASE_URL" in capsys.readouterr().err, other.exists()) == (True, False)
     assert run(command, {}) == 1
     assert f"There is no database in {tmp_path}." in capsys.readouterr().err
+
+
+def test_migrate_names_a_wrong_password_of_the_services_role(monkeypatch, sqlite_url, capsys):
+    refusal = psycopg.OperationalError('FATAL:  password authentication failed for user "suyton_service"')
+    monkeypatch.setattr("psycopg.connect", Mock(side_effect=refusal))
+    monkeypatch.setattr("suyton.cli.migrate.grant_service_role", Mock())
+    urls = {"SUYTON_OWNER_DATABASE_URL": sqlite_url, "SUYTON_DATABASE_URL": "postgresql://suyton_service:a@db/suyton"}
+    assert run(["migrate"], urls | {"LANG": "en"}) == 2
+    assert "password authentication failed" in capsys.readouterr().err
+
+
+def test_serve_reads_whether_webhooks_may_stay_inside(monkeypatch):
+    monkeypatch.setattr("suyton.cli.serve.run_embedded_service", serve := Mock(return_value=0))
+    assert run(["serve"], {"SUYTON_WEBHOOKS_INSIDE": "true"}) == 0
+    assert serve.call_args.args[0].webhooks_inside is True

@@ -88,6 +88,8 @@ def make_engine(
         max_overflow=0,
         pool_timeout=wait_seconds,
         pool_pre_ping=not is_sqlite,
+        # A write that has waited for a lock must see what its holder committed, whatever the server's default is.
+        isolation_level=None if is_sqlite else "READ COMMITTED",
         # Database errors are logged, and their parameters could reveal a secret ballot paper.
         hide_parameters=True,
     )

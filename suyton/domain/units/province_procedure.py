@@ -38,6 +38,7 @@ class CentreAct(StrEnum):
 
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 NUMBERING_ROLES = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
+FOUNDED = "administrator:province:founded"
 SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 
 # fmt: off
@@ -46,7 +47,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
     (
         define_transition(
             CentreAct.FOUND, at={CentreStage.NEW}, to=CentreStage.STANDING, by=_ADMINISTRATOR,
-            tag="administrator:province:founded", departure=USUAL,
+            tag=FOUNDED, departure=USUAL,
         ),
         define_transition(
             CentreAct.SEAT, at={CentreStage.STANDING}, by=_ADMINISTRATOR,

@@ -8,8 +8,10 @@ from docx import Document
 
 from suyton.adapters.persistence.decisions.signing import NumberSeries, allocate_number
 from suyton.adapters.persistence.transactions import Transactions
+from suyton.demo.province import find_demo_province_id
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, read_problem, sign_in_client
+from tests.factories.databases import set_up_province
 from tests.support.in_process import build_app, visit
 
 pytestmark = pytest.mark.slow
@@ -128,3 +130,18 @@ async def test_drafts_are_made_from_the_provinces_own_template(admin):
     assert read_problem(refused) == (409, "template_failed")
     assert "summary" in refused.json()["facts"]["problem"]
     await admin.do(f"{TEMPLATES}/end", {"draft": "submission_letter"})
+
+
+async def test_a_province_founded_under_the_name_of_a_demonstration_is_none(sqlite_database, tmp_path):
+    now = datetime.now(UTC)
+    link = sqlite_database.credentials.get_or_create_first_admin_link(now)
+    sqlite_database.credentials.set_password_by_link(link.code, "con mèo ngủ trên mái nhà", now)
+    async with visit(await build_app(sqlite_database, tmp_path)) as client:
+        first = await sign_in_client(client, "quan-tri", "con mèo ngủ trên mái nhà")
+        assert await first.open_case("/provinces", NEW | {"name": "Bắc Kạn"}) == "bac-kan"
+    assert find_demo_province_id(sqlite_database) == ""
+
+
+def test_a_demonstration_is_recognised(sqlite_database):
+    set_up_province(sqlite_database)
+    assert find_demo_province_id(sqlite_database) == "bac-kan"

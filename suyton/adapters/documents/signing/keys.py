@@ -32,7 +32,7 @@ from pyhanko_certvalidator.util import get_pyca_cryptography_hash
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.key_files import build_holder_path
-from suyton.domain.errors import KeyMissing, TokenAbsent, WrongSecret
+from suyton.domain.errors import KeyMissing, StoreUnavailable, TokenAbsent, WrongSecret
 from suyton.domain.units.document_settings import signature_picture_path
 
 _WRONG_PIN_ERRORS = (
@@ -107,7 +107,7 @@ class KeyRing:
 
     @contextmanager
     def unlock_key(self, holder: str, secret: str) -> Iterator[Signer]:
-        """Unlock the holder's key for the ``with`` block. Raises KeyMissing, WrongSecret, TokenAbsent."""
+        """Unlock the holder's key for the ``with`` block. Raises KeyMissing, WrongSecret, TokenAbsent, StoreUnavailable."""
         location = self._locate_key(holder)
         if _UNUSABLE_IN_SECRET.search(secret):
             raise WrongSecret(holder=holder)
@@ -138,6 +138,8 @@ class KeyRing:
         )
         if config_file is None or file is None:
             raise KeyMissing(holder=holder)
+        if not file.parent.is_dir():
+            raise StoreUnavailable(variant="signing_keys")
         if not config_file.is_file():
             return file
         try:

@@ -241,6 +241,7 @@ class TrustFolder:
         self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
         self._remembered: dict[str, SignedEntries] = {}
+        self._had_folder = bool(folder and folder.is_dir())
 
     def list_folders(self) -> tuple[Path, ...]:
         return tuple(filter(None, (self._folder, self._laid())))
@@ -268,11 +269,17 @@ class TrustFolder:
         return trusted
 
     def require_snapshot(self) -> TrustSnapshot:
-        """Return the snapshot for a check that gives a verdict; raise CheckerBusy if a file is unreadable."""
+        """Return the snapshot for a check that gives a verdict; raise CheckerBusy if a file or the folder is away.
+
+        A folder that never existed is not missed if administrators have uploaded the roots.
+        """
         try:
-            return self.load_snapshot()
+            trusted = self.load_snapshot()
         except (ValueError, OSError) as error:  # the service status names the file
             raise CheckerBusy(variant="signatures_unchecked") from error
+        if self._folder and not self._folder.is_dir() and (self._had_folder or not trusted.roots):
+            raise CheckerBusy(variant="signatures_unchecked")
+        return trusted
 
     def list_fetched_sources(self) -> Sequence[RevocationSource]:
         return self._fetched.list_sources() if self._fetched else ()

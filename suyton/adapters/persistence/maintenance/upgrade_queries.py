@@ -3,10 +3,11 @@
 from collections import Counter
 from dataclasses import dataclass
 
-from sqlalchemy import Engine, inspect, select
+from sqlalchemy import Engine, exists, inspect, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.tables.bodies import ProvinceRow
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
@@ -17,6 +18,7 @@ from suyton.domain.record.record import FactKind
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.province_procedure import FOUNDED
 
 
 @dataclass(frozen=True)
@@ -56,8 +58,13 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
         )
 
 
-def list_stored_province_ids(engine: Engine) -> list[str]:
+def was_loaded_with_account(engine: Engine, province_id: str, account_id: str) -> bool:
+    """Return whether the province comes from a file with this account, or was interrupted before its first account."""
     if not inspect(engine).has_table(ProvinceRow.__tablename__):
-        return []
+        return False
+    is_founded = exists().where(EntryRow.chain == f"province:{province_id}", EntryRow.tag == FOUNDED)
+    has_account = exists().where(AccountRow.id == account_id) | ~select(AccountRow.id).exists()
     with engine.connect() as connection:
-        return list(connection.scalars(select(ProvinceRow.id).order_by(ProvinceRow.id)))
+        return bool(
+            connection.scalar(select(ProvinceRow.id).where(ProvinceRow.id == province_id, ~is_founded, has_account))
+        )

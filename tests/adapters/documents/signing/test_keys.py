@@ -134,3 +134,9 @@ def test_no_refusal_and_no_log_reveals_the_secret(kit, caplog):
     traceback_text = "".join(traceback.format_exception(refusal.value))
     assert secret not in traceback_text + str(refusal.value.facts) + caplog.text
     assert refusal.value.__cause__ is None
+
+
+@pytest.mark.parametrize(("folder", "code"), [("keys", "store_away"), ("trust", "checker_busy")])
+def test_a_folder_that_is_away_is_an_outage(own_kit, folder, code):
+    (own_kit.folder / folder).rename(own_kit.folder / "away")
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == code
