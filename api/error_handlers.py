@@ -202,6 +202,8 @@ async def _find_missing_steps(
 
 
 async def _list_body_string_fields(request: Request) -> list[tuple[str, str]]:
+    if fields := getattr(request.state, "form_fields", None):  # from a route that parses the form itself
+        return [*fields]
     try:
         if request.headers.get("content-type", "").startswith("application/json"):
             return [*_list_json_strings(await request.json())]

@@ -64,6 +64,10 @@ class TokenNarrow(ApiFault):
     code, status = "token_narrow", 403
 
 
+class CaseFileRestricted(ApiFault):
+    code, status = "case_file_restricted", 403
+
+
 class PasskeyRefused(ApiFault):
     code, status = "key_refused", 403
 

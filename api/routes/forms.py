@@ -18,8 +18,10 @@ from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
+from api.web.invalid_requests import TWO_VALUES_MESSAGE, build_validation_error
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import JsonRoute
+from api.web.utf8_forms import open_utf8_form
 from suyton.domain.audit import Receipt
 
 FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
@@ -42,10 +44,15 @@ router = APIRouter(route_class=FormRoute, include_in_schema=False)
 
 def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
     """Validate the form as `model`; raise RequestValidationError for invalid fields, as for a JSON body."""
-    # A browser also sends the fields that were left empty.
-    fields: dict[str, object] = {name: value for name, value in form.items() if value and isinstance(value, str)}
-    if "initiatives" in fields:
-        fields["initiatives"] = form.getlist("initiatives")
+    fields: dict[str, object] = {}
+    for name, value in form.multi_items():
+        if isinstance(value, UploadFile):
+            if name in model.model_fields and name != "dossier":
+                raise build_validation_error("takes text, and was given a file", "body", name)
+        elif name == "initiatives" and value:
+            fields[name] = form.getlist(name)
+        elif value and fields.setdefault(name, value) != value:  # a browser also sends the fields that were left empty
+            raise build_validation_error(TWO_VALUES_MESSAGE, "body", name)
     try:
         return model.model_validate(fields)
     except ValidationError as error:
@@ -58,7 +65,7 @@ async def issue_api_token_as_plain_text(
     request: Request, response: Response, container: AppContainer
 ) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
-    async with request.form(max_files=0) as form:
+    async with open_utf8_form(request) as form:
         body = parse_form_as_model(ProgramSignIn, form)
     issued = await issue_api_token(body, request, response, container)
     return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
@@ -67,7 +74,7 @@ async def issue_api_token_as_plain_text(
 @router.post("/tokens/oauth2", name="token_for_swagger")
 async def issue_api_token_for_swagger(request: Request, response: Response, container: AppContainer) -> dict[str, str]:
     """Issue a token for a day, as the password flow of OAuth 2 does. Swagger UI signs in with it."""
-    async with request.form(max_files=0) as form:
+    async with open_utf8_form(request) as form:
         fields = {"login": form.get("username", ""), "password": form.get("password", "")}
     body = parse_form_as_model(ProgramSignIn, FormData(fields, name="Swagger UI", days="1"))
     return {"access_token": (await issue_api_token(body, request, response, container)).token, "token_type": "bearer"}
@@ -79,9 +86,14 @@ async def propose_with_uploads(
     request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
 ) -> Receipt:
     """Propose a nomination with uploads. Each file's field name is its kind of paper."""
-    async with request.form(max_files=MAX_FILES) as form:
+    async with open_utf8_form(request, MAX_FILES) as form:
         proposal = parse_form_as_model(Proposal, form)
-        files = [(kind, one) for kind, one in form.multi_items() if isinstance(one, UploadFile)]
+        request.state.form_fields = [(name, one) for name, one in form.multi_items() if isinstance(one, str)]
+        files = [
+            (kind, one)
+            for kind, one in form.multi_items()
+            if isinstance(one, UploadFile) and (one.filename or one.size)
+        ]
         try:
             for kind, _ in files:
                 check_file_metadata_text(kind)

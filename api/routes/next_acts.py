@@ -8,14 +8,13 @@ from fastapi import Depends
 
 from api.routes.query_params import AsOf, CallerVisibility
 from api.schemas.fields import build_from_attributes
-from api.schemas.responses import TaskShown
+from api.schemas.responses import NominationShown, TaskShown
 from api.services.queries.next_steps import NextStep, list_steps_of_caller
 from api.web.act_links import ActLink, ActLinks, Links
 from api.web.auth.identity import SignedIn
 from api.web.container import RecordsDep
 from suyton.adapters.persistence.case_queries import StoredCase
 from suyton.domain.decision.decision import Decision
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.state import Sitting
 
@@ -27,7 +26,7 @@ class WithNextActs:
 
 
 @dataclass(frozen=True)
-class NominationWithActs(WithNextActs, Nomination):
+class NominationWithActs(WithNextActs, NominationShown):
     """A nomination, with what the caller can do next."""
 
 
@@ -47,6 +46,10 @@ class DecisionWithActs(WithNextActs, Decision):
 
 
 CaseT = TypeVar("CaseT", bound=WithNextActs)
+
+
+def build_example(response_class: type[CaseT], case: StoredCase) -> CaseT:
+    return build_from_attributes(response_class, case, next_acts=())
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,7 @@ from api.schemas.nomination_summary import (
     NominationSummary,
     VoteSummary,
 )
+from api.services.papers.sources import Reader
 from api.services.queries import summary_text
 from api.services.queries.actor_text import ActorFormatter
 from api.services.queries.case_history import load_case_history
@@ -27,12 +28,14 @@ from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import Caller, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.route_docs import describe
-from api.web.routing import JsonRoute
+from api.web.routing import API_PREFIX, JsonRoute
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
+from suyton.domain.decision.issue import PaperStage
 from suyton.domain.nomination.explanation import forecast_decision
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, VoteResult
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.rules.terms import Station
@@ -40,6 +43,11 @@ from suyton.domain.undo_links import UndoLinks
 from suyton.wording import Language
 
 router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
+
+_OUTLINES = {
+    NominationStage.IN_COUNCIL: ("review_in_council", Role.COUNCIL_MEMBER),
+    NominationStage.IN_SIGNING: ("sign_and_issue", Role.CHAIRMAN),
+}
 
 
 @router.get(
@@ -65,6 +73,7 @@ class SummaryBuilder:
         self, container: Container, caller: Caller, visibility: Visibility, language: Language, nomination_id: str
     ) -> None:
         self._container, self._visibility, self._now = container, visibility, caller.at
+        self._reader = Reader(caller.actor, caller.at, visibility)
         self._case = get_visible_nomination(container.records, visibility, nomination_id)
         self._is_own = caller.actor.holds(Role.UNIT_OFFICER, self._case.unit_id, caller.at)
         self._wording, self._language = container.wording, language
@@ -75,9 +84,7 @@ class SummaryBuilder:
 
     def build(self) -> NominationSummary:
         case, container, visibility = self._case, self._container, self._visibility
-        (summary,) = load_summaries_for_today(
-            container.database, container.rulebooks, visibility, [case], self._now
-        ).values()
+        (summary,) = load_summaries_for_today(container.database, container.rulebooks, self._reader, [case]).values()
         round_ = find_readable_round(container.records, visibility, case)
         is_off_ballot = round_ is not None and has_missed_ballot(round_, case)
         expected_by, forecast = self._forecast_decision() if self._is_own and not is_off_ballot else (None, None)
@@ -98,12 +105,12 @@ class SummaryBuilder:
             is_closed=case.is_closed,
             reason=case.reason,
             warnings=tuple(self._list_warnings(summary)),
-            waiting_for=tuple(self._list_awaited()),
+            waiting_for=(*self._list_awaited(), *self._outline_hidden_tasks()),
             decision_expected_by=expected_by,
             decision_forecast=forecast,
             bloc_vote=votes.get(True),
             council_vote=votes.get(False),
-            decision=self._build_decision(summary.grant) if summary.grant else None,
+            decision=self._build_decision(summary.grant, summary.merit) if summary.grant else None,
             history=tuple(self._list_steps()),
         )
 
@@ -122,7 +129,7 @@ class SummaryBuilder:
         records = self._container.records
         tasks = list_nomination_and_parent_tasks(records, self._case, self._visibility)
         if self._is_own:
-            tasks = drop_tasks_of_other_units(tasks, self._case.unit_id)
+            tasks = drop_tasks_of_other_units(tasks, self._case.unit_id) or tasks
         for one in group_pending_tasks(tasks, self._names, DeadlineSources(records, self._container.rulebooks)):
             yield AwaitedAction(
                 action=one.act,
@@ -133,6 +140,15 @@ class SummaryBuilder:
                 due_at=one.until,
                 is_late=one.until is not None and one.until < self._now,
             )
+
+    def _outline_hidden_tasks(self) -> Iterator[AwaitedAction]:
+        """Name the body that has the case while only the central offices may see its pending votes or signatures."""
+        case = self._case
+        if case.stage in _OUTLINES and not self._visibility.can_read_whole_province(case.province_id):
+            (action, role), province = _OUTLINES[case.stage], self._names.provinces_by_id[case.province_id]
+            who = self._names.get_role_scope_name(role, province.id if role is Role.CHAIRMAN else province.council_id)
+            names = self._label("outlined_task", action), self._label("role", role)
+            yield AwaitedAction(action, names[0], role, names[1], (who,), due_at=None, is_late=False)
 
     def _build_vote(self, vote: VoteResult) -> VoteSummary:
         return VoteSummary(
@@ -148,7 +164,9 @@ class SummaryBuilder:
             text=summary_text.format_vote(self._wording, self._language, vote),
         )
 
-    def _build_decision(self, grant: AwardGrant) -> DecisionSummary:
+    def _build_decision(self, grant: AwardGrant, citation: str) -> DecisionSummary:
+        decision_id = self._case.decision_id if grant.signer_name else None
+        pdf_href = f"{API_PREFIX}/decisions/{decision_id}/papers/{PaperStage.ISSUED}"
         return DecisionSummary(
             is_issued=grant.is_issued,
             number=grant.number or None,
@@ -160,6 +178,9 @@ class SummaryBuilder:
                 DecisionChange(one.kind, one.number, one.decided_on, one.signer_name, one.recovered_vnd)
                 for one in grant.changes
             ),
+            id=decision_id,
+            pdf_href=pdf_href if decision_id and grant.is_issued else None,
+            citation=citation,
             text=" · ".join(map(": ".join, summary_text.list_grant_lines(self._wording, self._language, grant))),
         )
 

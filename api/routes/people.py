@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
 from api.routes.next_acts import add_links_to_tasks
 from api.routes.paging import OptionalPage, RequestedPage, cut_page
-from api.routes.query_params import CallerVisibility
+from api.routes.query_params import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.schemas.responses import Listed, TaskShown
@@ -19,9 +19,10 @@ from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
 from api.web.container import AppContainer, Container, DatabaseDep, RecordsDep, RulebooksDep, get_app_container
-from api.web.invalid_requests import build_validation_error
+from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
+from api.web.unknown_params import NOT_FILTERS
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
 from suyton.adapters.persistence.history.queries import HistoryFilter
@@ -176,7 +177,9 @@ def list_own_notices(caller: SignedIn, records: RecordsDep, page: RequestedPage)
 
 
 def build_audit_filter(
+    request: Request,
     visibility: CallerVisibility,
+    records: RecordsDep,
     noun: str = "",
     chain: str = "",
     nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
@@ -192,11 +195,10 @@ def build_audit_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
-    nomination_id = nomination_id.removeprefix("nomination:")  # as in a receipt's `chain`
-    if nomination_id and chain not in {"", f"nomination:{nomination_id}"}:
-        raise build_validation_error("give either chain or nomination_id", "query")
-    return HistoryFilter(
-        chain=f"nomination:{nomination_id}" if nomination_id else chain,
+    # A generated client sends every filter, the unused ones empty.
+    if not nomination_id and request.query_params.keys() - NOT_FILTERS == {"nomination_id"}:
+        raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id")
+    filters = HistoryFilter(
         noun=noun,
         unit_id=unit_id,
         bloc_id=bloc_id,
@@ -209,6 +211,7 @@ def build_audit_filter(
         signer_id=signer_id,
         visible_to=visibility,
     )
+    return narrow_to_case(records, filters, "chain", chain, nomination_id)
 
 
 @work_router.get(

@@ -1,5 +1,6 @@
 """Dependencies shared by read routes: visibility, past dates and rate limits."""
 
+from dataclasses import replace
 from datetime import date
 from typing import Annotated
 
@@ -7,11 +8,13 @@ from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
 from api.schemas.fields import Year
-from api.services.visibility import compute_visibility, get_user_province_id
+from api.services.visibility import compute_visibility, get_user_province_id, may_read_nomination
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer, RecordsDep, RulebooksDep
+from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import has_day_ended
 
@@ -42,6 +45,25 @@ async def get_records_as_of(records: RecordsDep, on: AsOf) -> CaseQueries:
 
 def get_caller_province_id(caller: SignedIn, records: RecordsDep) -> str:
     return get_user_province_id(records, caller.actor, caller.at)
+
+
+def narrow_to_case(
+    records: CaseQueries, filters: HistoryFilter, name: str, case: str, nomination_id: str
+) -> HistoryFilter:
+    """Narrow the audit log to a case, which the parameter `name` or `nomination_id` gives with or without its type."""
+    chain = case if not case or ":" in case else records.find_chain_by_id(case)
+    if nomination_id:
+        own = f"nomination:{nomination_id.removeprefix('nomination:')}"
+        if chain not in {"", own}:
+            raise build_validation_error(f"give either {name} or nomination_id", "query")
+        chain = own
+    visibility, (case_type, _, case_id) = filters.visible_to, chain.partition(":")
+    if chain and not case_id:
+        raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id" if nomination_id else name)
+    if visibility and visibility.agency_ids and case_type == "nomination":
+        found = records.find_nominations_by_id([case_id]).values()
+        filters = replace(filters, is_consulted=any(may_read_nomination(visibility, one) for one in found))
+    return replace(filters, chain=chain)
 
 
 def rate_limit_public_reads(request: Request, container: AppContainer) -> None:

@@ -107,7 +107,7 @@ def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries,
         case = await run_in_threadpool(find_case, container.records, visibility, case_id)
         workflow = await describe_case_workflow(container.client, container.records, case)
         is_auditor = await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at)
-        if is_auditor and (url := container.build_workflow_url(case.chain)):
+        if is_auditor and workflow.run_id and (url := container.build_workflow_url(case.chain)):
             return replace(workflow, temporal_url=url)
         return workflow
 

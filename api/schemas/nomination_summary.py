@@ -16,7 +16,7 @@ class AwaitedAction:
     """Something that must be done next."""
 
     action: str
-    """The code of the act, as in `GET /tasks`."""
+    """The code of the act, as in `GET /tasks`; `review_in_council` or `sign_and_issue` for a whole body."""
     action_name: str
     """The act, in words."""
     role: str
@@ -91,6 +91,12 @@ class DecisionSummary:
     """The prize money in đồng; null if the province does not set it."""
     later_changes: tuple[DecisionChange, ...]
     """The decisions that have corrected or cancelled the award since."""
+    id: str | None
+    """The decision's id; null for a decision of the unit itself or of a body above the province."""
+    pdf_href: str | None
+    """The path at which `GET` returns the signed and sealed file; null until it is issued, or without an `id`."""
+    citation: str
+    """What the award is for, as the decision and the certificate print it; empty without an `id`."""
     text: str
     """All of this in one line."""
 
@@ -150,7 +156,7 @@ class NominationSummary:
     warnings: tuple[str, ...]
     """The conditions that were not proven at the appraisal, or are not met today."""
     waiting_for: tuple[AwaitedAction, ...]
-    """Who must act, and by when. Only the province's central offices see council votes and signatures here."""
+    """Who must act, and by when. Outside the central offices, a sitting or a signing is one action of its whole body."""
     decision_expected_by: dt.date | None
     """For the nominating unit: the day of the decision if every step keeps its deadline; null if that is not known."""
     decision_forecast: str | None
@@ -160,6 +166,6 @@ class NominationSummary:
     council_vote: VoteSummary | None
     """The council's vote; null before the count, if its route has no council, or outside the central offices."""
     decision: DecisionSummary | None
-    """The decision that gives the award; null until it is signed."""
+    """The decision that gives the award; null until it is signed, and outside the central offices until it is issued."""
     history: tuple[HistoryStep, ...]
     """Every step, oldest first."""

@@ -3,9 +3,10 @@
 from dataclasses import fields
 from typing import Annotated, Self
 
-from pydantic import Field, SecretStr, model_validator
+from pydantic import AfterValidator, Field, SecretStr, model_validator
 
 from api.schemas.fields import (
+    FIRST_YEAR,
     Attachment,
     CleanText,
     Day,
@@ -25,6 +26,12 @@ from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 
 
+def _require_whole_year(year: int) -> int:
+    if 0 < year < FIRST_YEAR:
+        raise ValueError("give the year in four digits")
+    return year
+
+
 class Proposal(RequestBody):
     """A nomination. By default the unit nominates itself for its year's merit."""
 
@@ -42,6 +49,7 @@ class Proposal(RequestBody):
             le=9000,
             description="The emulation year. Left out: the round's, the one in which the achievement ended, or the first still open.",
         ),
+        AfterValidator(_require_whole_year),
     ] = 0
     kind: Annotated[CommendationKind, Field(description="Left out: merit, or the only one that the award is for.")] = (
         CommendationKind.MERIT

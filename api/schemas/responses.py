@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Annotated, Generic, TypeVar
 
-from pydantic import BaseModel, Field, SecretStr
+from pydantic import BaseModel, Field, SecretStr, computed_field
 
 from api.schemas.fields import Id, RequestBody, build_example_config, build_from_attributes
 from api.services.queries.explanations import DeadlineSources
@@ -18,6 +18,7 @@ from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import PrizeUncertain
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.edition import Edition, Stated
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind, UnitKind
@@ -322,3 +323,14 @@ class UnitShown:
         return build_from_attributes(
             cls, units.get_history(unit_id), **current, carried_on_by=units.resolve_active_unit_id(unit_id, today)
         )
+
+
+@dataclass(frozen=True)
+class NominationShown(Nomination):
+    __doc__ = Nomination.__doc__
+
+    @computed_field  # type: ignore[prop-decorator]
+    @property
+    def is_closed(self) -> bool:
+        """Whether it has ended, with or without an award."""
+        return super().is_closed

@@ -24,6 +24,15 @@ ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")
 
 UNKNOWN_FIELD_MESSAGE = "Extra inputs are not permitted"
 NULL_CHARACTER_MESSAGE = "holds the control character U+0000; leave it out"
+TWO_VALUES_MESSAGE = "takes one value, and was given two"
+EMPTY_ID_MESSAGE = "is empty"
+NOT_UTF8_MESSAGE = "is not UTF-8"
+_KEYS_BY_MESSAGE = {
+    NULL_CHARACTER_MESSAGE: "request.null_character",
+    TWO_VALUES_MESSAGE: "request.two_values",
+    EMPTY_ID_MESSAGE: "request.empty_id",
+    NOT_UTF8_MESSAGE: "request.not_utf8",
+}
 
 Facts = dict[str, str]
 
@@ -79,8 +88,8 @@ def pick_validation_message(facts: Facts) -> tuple[str, Facts]:
     if one_of := ONE_OF_MESSAGE.search(wrong.get("", "")):
         return "request.one_of", one_of.groupdict()
     fields = {"fields": ", ".join(name or "body" for name in wrong)}
-    if NULL_CHARACTER_MESSAGE in wrong.values():
-        return "request.null_character", fields
+    if key := next((_KEYS_BY_MESSAGE[why] for why in wrong.values() if why in _KEYS_BY_MESSAGE), ""):
+        return key, fields
     return "request.many_invalid" if len(facts) == MAX_NAMED_FIELDS else "problem.request_invalid", fields
 
 

@@ -104,7 +104,9 @@ PUBLISHED_AS = {
     "CertificateShown": ("BoundCertificate", "BoundCertificate"),
     "ExplanationLine": ("Line", "Line"),
     "Listed_CertificateShown_": ("Listed_BoundCertificate_", "Listed[BoundCertificate]"),
+    "Listed_NominationShown_": ("Listed_Nomination_", "Listed[Nomination]"),
     "LoggedEntry": ("suyton__transparency__proofs__Standing", "Standing"),
+    "NominationShown": ("Nomination", "Nomination"),
     "Notice": ("Notice-Output", "Notice"),
     "NoticePaper": ("Notice-Input", "Notice"),
     "SigningBatchStatus": ("BatchStanding", "BatchStanding"),
@@ -198,23 +200,47 @@ def build_openapi_document(app: FastAPI, more_examples: dict[str, object]) -> di
         spec["tags"] = [get_operation_tag(spec["operationId"])]
     _extend_case_schemas(schemas)
     _drop_generated_titles(document)
+    _mark_sent_fields_required(document)
     _open_response_enums(document)
     accept_uploaded_references(schemas)
     return document
 
 
+def _mark_sent_fields_required(document: dict[str, Any]) -> None:
+    """Mark the fields of responses as required: one with a default is sent too. Requests keep theirs optional."""
+    schemas, operations = document["components"]["schemas"], _list_operations(document)
+    in_requests = _collect_schema_names(schemas, [one.get("requestBody") for one in operations])
+    for name in _collect_schema_names(schemas, _list_responses(document)) - in_requests:
+        for part in schemas[name].get("allOf", [schemas[name]]):
+            if "properties" in part:
+                part["required"] = [one for one in part["properties"] if one != "translated_reason"]
+
+
 def _open_response_enums(document: dict[str, Any]) -> None:
     """Allow any string beside an enum's values in a response, so that a generated client survives a new code."""
-    schemas = document["components"]["schemas"]
-    responses = [spec["responses"] for path in document["paths"].values() for spec in path.values()]
-    pending, seen = [responses, document["components"]["responses"]], set()
+    schemas, responses = document["components"]["schemas"], _list_responses(document)
+    parts = [responses, *(schemas[name] for name in _collect_schema_names(schemas, responses))]
+    for name, reference, union in list(_list_references(parts)):
+        if "enum" in schemas[name]:
+            _add_alternative(reference, union, {"type": "string", "description": "A value of a later release."})
+
+
+def _list_operations(document: dict[str, Any]) -> list[dict[str, Any]]:
+    return [spec for path in document["paths"].values() for spec in path.values()]
+
+
+def _list_responses(document: dict[str, Any]) -> list[Any]:
+    return [document["components"]["responses"], *(one["responses"] for one in _list_operations(document))]
+
+
+def _collect_schema_names(schemas: dict[str, Any], part: Any) -> set[str]:
+    """Return the names of the schemas that this part of the document refers to, at any depth."""
+    pending, found = [part], set[str]()
     while pending:
-        for name, reference, union in list(_list_references(pending.pop())):
-            if "enum" in schemas[name]:
-                _add_alternative(reference, union, {"type": "string", "description": "A value of a later release."})
-            elif name not in seen:
-                seen.add(name)
-                pending.append(schemas[name])
+        new = {name for name, *_ in _list_references(pending.pop())} - found
+        found |= new
+        pending += [schemas[name] for name in new]
+    return found
 
 
 def accept_uploaded_references(schemas: dict[str, Any]) -> None:
@@ -287,9 +313,7 @@ def _extend_case_schemas(schemas: dict[str, Any]) -> None:
 def _drop_generated_titles(document: dict[str, Any]) -> None:
     """Drop the titles that only repeat a name. Client generators name classes after those of inline objects."""
     schemas = document["components"]["schemas"].values()
-    parameters = (
-        one for path in document["paths"].values() for spec in path.values() for one in spec.get("parameters", ())
-    )
+    parameters = (one for spec in _list_operations(document) for one in spec.get("parameters", ()))
     for field in (
         *(one for s in schemas for one in s.get("properties", {}).values()),
         *(one["schema"] for one in parameters),

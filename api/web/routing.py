@@ -5,7 +5,7 @@ from collections.abc import Callable, Coroutine, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property, wraps
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
-from typing import Any, cast
+from typing import Any, cast, get_args, get_origin
 
 from fastapi import Request, Response
 from fastapi.dependencies.utils import get_flat_params
@@ -16,7 +16,14 @@ from starlette.concurrency import run_in_threadpool
 from api.web.container import end_read_snapshot
 from api.web.invalid_requests import reject_endless_lists
 from api.web.translated_reasons import translate_response
-from api.web.unknown_params import IGNORED_HEADER, MIN_SIMILARITY, format_ignored_header, reject_misleading_params
+from api.web.unknown_params import (
+    IGNORED_HEADER,
+    MIN_SIMILARITY,
+    format_ignored_header,
+    list_empty_ids,
+    reject_conflicting_filters,
+    reject_misleading_params,
+)
 
 API_PREFIX = "/api/v1"
 JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
@@ -43,6 +50,11 @@ class JsonRoute(SnapshotRoute):
     def query_param_names(self) -> frozenset[str]:
         return frozenset(one.alias for one in get_flat_params(self.dependant) if isinstance(one.field_info, Query))
 
+    @cached_property
+    def _single_valued_names(self) -> frozenset[str]:
+        params = get_flat_params(self.dependant)
+        return self.query_param_names - {one.alias for one in params if _takes_many(one.field_info.annotation)}
+
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handle = super().get_route_handler()
 
@@ -52,13 +64,18 @@ class JsonRoute(SnapshotRoute):
             if unknown := [name for name in request.query_params if name not in self.query_param_names]:
                 names_elsewhere = {name for route in get_json_routes(request) for name in route.query_param_names}
                 reject_misleading_params(request, unknown, self.query_param_names, names_elsewhere)
+            reject_conflicting_filters(request, self._single_valued_names)
             response = await handle(request)
             translate_response(request, response)
-            if unknown:
-                response.headers[IGNORED_HEADER] = format_ignored_header(unknown)
+            if ignored := unknown + list_empty_ids(request, self.query_param_names):
+                response.headers[IGNORED_HEADER] = format_ignored_header(ignored)
             return response
 
         return check_and_handle
+
+
+def _takes_many(hint: Any) -> bool:
+    return get_origin(hint) in {list, tuple, set} or any(map(_takes_many, get_args(hint)))
 
 
 def get_json_routes(request: Request) -> Sequence[JsonRoute]:

@@ -1,4 +1,4 @@
-"""Decides about query parameters that a JSON operation does not take: most are ignored, misleading ones refused."""
+"""Decides about query parameters that a JSON operation would drop: most are ignored, misleading ones refused."""
 
 import re
 from collections.abc import Collection, Iterable, Sequence, Set
@@ -8,27 +8,30 @@ from urllib.parse import quote
 from fastapi import Request
 
 from api.errors import ParameterUnknown
+from api.web.invalid_requests import TWO_VALUES_MESSAGE, build_validation_error
 
 IGNORED_HEADER = "X-Ignored-Parameters"
 IGNORED_PREFIX = "_"
 """Marks a parameter that is not meant for the service, such as a cache buster."""
-NOT_FILTERS = {"cursor", "page_size", "limit", "page", "wait", "name", "ending", "a", "b"}
+NOT_FILTERS = {"cursor", "page_size", "limit", "page", "after", "wait", "name", "ending", "a", "b"}
 """The API's parameters that neither narrow an answer nor guard an act, so that other operations ignore them."""
-ID_NAME = re.compile(
-    r"(?!(?i:(x.?)?(request|trace|span|correlation|client|session|utm)))\w+([_-](?i:id)|Id|ID)s?(\[\])?"
-)
-"""A name such as ``case_id`` or ``caseIds[]``, unless it only identifies the request or its sender."""
+CASE_ID_NAMES = {"decision_id", "sitting_id", "ballot_id", "subject_id"}
+"""No operation has these filters, but a list that ignored one would seem to be about that case."""
 SYNONYMS = {
     "status": "stage",
+    "is_open": "is_closed",
+    "open": "is_closed",
     "act": "tag",
+    "user_id": "account_id",
     "search": "text",
     "query": "text",
     "skip": "cursor",
     "offset": "cursor",
     "page": "cursor",
+    "cursor": "after",
 }
 """What other APIs, or our pages, call these parameters."""
-FIRST_PAGE = {("skip", "0"), ("offset", "0"), ("page", "0"), ("page", "1")}
+FIRST_PAGE = {("skip", "0"), ("offset", "0"), ("page", "0"), ("page", "1"), ("cursor", "")}
 """These ask for what comes anyway."""
 MIN_SIMILARITY = 0.75
 """Two swapped letters in ``year`` are a near miss; ``page`` for ``stage`` is not."""
@@ -39,17 +42,31 @@ MAX_ECHOED_NAMES = 20
 def reject_misleading_params(
     request: Request, unknown: Iterable[str], known: Collection[str], names_elsewhere: Set[str]
 ) -> None:
-    """Raise ParameterUnknown for a near miss of a known parameter, an id, or a filter of another operation."""
+    """Raise ParameterUnknown for a near miss of a known parameter, or a filter of another operation."""
     harmless = {*request.path_params.items(), *FIRST_PAGE}
     added = (name for name in unknown if (name, request.query_params[name]) not in harmless)
-    filters = {_normalize(name) for name in names_elsewhere - NOT_FILTERS}
-    known_by_spelling = {_normalize(name): name for name in known}
+    case_ids = CASE_ID_NAMES if "page_size" in known else set()
+    filters = {_normalize(name) for name in (names_elsewhere | case_ids) - NOT_FILTERS}
+    known_by_spelling = {_normalize(name): name for name in known if name != "page_size"}  # 1.2.0 ignored `pageSize`
     for name in (one[:MAX_ECHOED_LENGTH] for one in added if not one.startswith(IGNORED_PREFIX)):
         meant = _normalize(SYNONYMS.get(name, name))
         close = get_close_matches(meant, known_by_spelling, n=1, cutoff=MIN_SIMILARITY)
-        if close or ID_NAME.fullmatch(name) or _normalize(name) in filters:
+        if close or _normalize(name) in filters:
             nearest = known_by_spelling[close[0]] if close else ""
             raise ParameterUnknown(given=name, nearest=nearest, known=", ".join(sorted(known)))
+
+
+def reject_conflicting_filters(request: Request, single_valued: Iterable[str]) -> None:
+    """Raise RequestValidationError for a filter that takes one value and was given two."""
+    for name in set(single_valued).intersection(request.query_params) - NOT_FILTERS:
+        if set(request.query_params.getlist(name)) - {"", request.query_params[name]}:
+            raise build_validation_error(TWO_VALUES_MESSAGE, "query", name)
+
+
+def list_empty_ids(request: Request, known: Collection[str]) -> list[str]:
+    """List the ids that filter nothing because they are empty. Generated clients send them, so they are not refused."""
+    ids = (name for name in request.query_params if name.endswith("_id") or name in {"case", "chain"})
+    return [name for name in ids if name in known and not request.query_params[name]]
 
 
 def format_ignored_header(names: Sequence[str]) -> str:

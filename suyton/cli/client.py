@@ -178,7 +178,7 @@ def _print_summary(terminal: Terminal, summary: Mapping[str, Any]) -> None:
         *(say(f"summary.{name}", text=summary[name]["text"]) for name in results if summary[name]),
         "",
     )
-    steps = summary["history"][::-1]
+    steps = summary["history"]
     terminal.print_results(steps, "at", "who", "act", "reason", rows=(_format_step(terminal, one) for one in steps))
 
 

@@ -72,7 +72,7 @@ class ServiceConnection:
                 answer = self._http.request(method, path, **content)
             except httpx.TransportError as error:
                 has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
-                may_repeat = has_reached and (key or method in READING)
+                may_repeat = has_reached and (key or method.upper() in READING)
                 if not may_repeat or time.monotonic() > give_up_at:
                     raise NoAnswer(self.address, error, key) from error
                 pause = 1.0

@@ -88,7 +88,7 @@ class DecisionChange(TypedDict): kind: DecisionKind; number: str; date: str | No
 DecisionKind: TypeAlias = Literal['grant', 'forward', 'correct', 'cancel']
 DecisionPaper: TypeAlias = Literal['draft', 'printed_draft', 'certificate', 'certificate_overprint', 'flag_order_sheet', 'money_table']
 DecisionStage: TypeAlias = Literal['new', 'in_signing', 'signed', 'numbered', 'issued', 'sent_back', 'lapsed']
-class DecisionSummary(TypedDict): is_issued: bool; number: str | None; date: str | None; signer: str | None; is_signed_for_chairman: bool; prize_vnd: int | None; later_changes: list[DecisionChange]; text: str
+class DecisionSummary(TypedDict): is_issued: bool; number: str | None; date: str | None; signer: str | None; is_signed_for_chairman: bool; prize_vnd: int | None; later_changes: list[DecisionChange]; id: str | None; pdf_href: str | None; citation: str; text: str
 class DecisionWithActs(Decision): next_acts: list[ActLink]
 class DeclarationTold(TypedDict): kind: FactKind; content: Mapping[str, Any]; evidence: NotRequired[Path | DocumentReferenceInput | DocumentReference | None]; subject_id: Id
 class Difference(TypedDict): path: str; before: Stated | None; after: Stated | None
@@ -106,7 +106,7 @@ class EditionShown(TypedDict): id: str; title: str; valid_from: str; valid_to: s
 class EligibilityShown(TypedDict): nomination_id: str; pack_id: str; answer: Answer; ground: str; findings: list[FindingShown]; possible_duplicates: list[Subject]
 Ending: TypeAlias = Literal['docx', 'pdf']
 class Entry(TypedDict): chain: str; key: str; tag: str; at: str; account_id: str; account_name: str; role: str; scope_id: str; stage_from: str; stage_to: str; reason: str; on_behalf_of: str; attachments: list[DocumentReference]; facts: dict[str, str]; state_sum: str; salt: str; told_sum: str
-class Event(TypedDict): place: int; type: str; timestamp: str; case: str; link: str; version: int
+class Event(TypedDict): place: int; type: str; timestamp: str; case: str; link: str; version: int; stage: str; is_closed: bool | None
 class Examination(TypedDict): sha256: str; readable: bool; signatures: list[SignatureFacts]; whole: bool; proof: str
 class ExceptionCounts(TypedDict): year: int; counts: dict[str, int]
 ExceptionKind: TypeAlias = Literal['undone', 'late', 'against_record', 'on_paper', 'substitute', 'over_allowance', 'corrected', 'by_parent', 'skipped', 'discretion']
@@ -197,7 +197,7 @@ MovementStage: TypeAlias = Literal['new', 'launched', 'reviewed']
 class Namesake(TypedDict): details: str; subject_kind: SubjectKind; place: int
 class NewNameTold(TypedDict): name: str; valid_from: dt.date | str; decision_number: str; short_name: NotRequired[str]; unit_id: Id
 class NextAct(TypedDict): tag: str; at: str
-class Nomination(TypedDict): id: str; round_id: str; bloc_id: str; province_id: str; standing_body_id: str; unit_id: str; unit_name: str; award_id: str; year: int; pack_id: str; pack_sha256: str; pack_reason: str; stage: NominationStage; stage_since: str; dossier: list[DocumentReference]; summary: str; reason: str; returned_from: NominationStage | None; due_at: str | None; council_id: str; sitting_id: str; decision_id: str; decision_number: str; proposed_at: str | None; revision: int; kind: CommendationKind; route: list[Station]; subject_kind: SubjectKind; subject_id: str; subject_name: str; occupation: Occupation | None; ground_id: str; achievement_id: str; initiatives: list[str]; achieved_from: str | None; achieved_to: str | None; received_at: str | None; decided_at: str | None; holds: list[Hold]; consultations: list[Consultation]; lateness: Lateness | None; complaint: Complaint | None; publication: Publication | None; recovery: Recovery | None; outcome: str; due_because: str; clock_left: int | None; achievement_name: str; rewards_year: bool; shares_initiatives_with: list[str]; is_once_only: bool; unit_kind: UnitKind | None; is_school_year: bool; movement_last_day: str | None; kept_until: str | None; destroyed_at: str | None; particulars: Particulars; last_act: LastAct | None; to_bring: list[str]; earlier_complaints: list[Complaint]; home_unit_id: str; workplace: str; birth: str; staff_number: str; paper_vote: Station | None; allowance_reason: AllowanceReason | None; merit: str; merged_unit_id: str; counted_initiatives: list[str]; is_readmitted_late: bool
+class Nomination(TypedDict): id: str; round_id: str; bloc_id: str; province_id: str; standing_body_id: str; unit_id: str; unit_name: str; award_id: str; year: int; pack_id: str; pack_sha256: str; pack_reason: str; stage: NominationStage; stage_since: str; dossier: list[DocumentReference]; summary: str; reason: str; returned_from: NominationStage | None; due_at: str | None; council_id: str; sitting_id: str; decision_id: str; decision_number: str; proposed_at: str | None; revision: int; kind: CommendationKind; route: list[Station]; subject_kind: SubjectKind; subject_id: str; subject_name: str; occupation: Occupation | None; ground_id: str; achievement_id: str; initiatives: list[str]; achieved_from: str | None; achieved_to: str | None; received_at: str | None; decided_at: str | None; holds: list[Hold]; consultations: list[Consultation]; lateness: Lateness | None; complaint: Complaint | None; publication: Publication | None; recovery: Recovery | None; outcome: str; due_because: str; clock_left: int | None; achievement_name: str; rewards_year: bool; shares_initiatives_with: list[str]; is_once_only: bool; unit_kind: UnitKind | None; is_school_year: bool; movement_last_day: str | None; kept_until: str | None; destroyed_at: str | None; particulars: Particulars; last_act: LastAct | None; to_bring: list[str]; earlier_complaints: list[Complaint]; home_unit_id: str; workplace: str; birth: str; staff_number: str; paper_vote: Station | None; allowance_reason: AllowanceReason | None; merit: str; merged_unit_id: str; counted_initiatives: list[str]; is_readmitted_late: bool; is_closed: bool
 class NominationAnswerConsultationTold(TypedDict): agrees: bool; remark: NotRequired[str]; paper: NotRequired[Path | DocumentReferenceInput | DocumentReference | None]; nomination_id: Id; consultation_id: Id
 class NominationCloseHoldTold(TypedDict): conclusion: HoldConclusion; reason: str; nomination_id: Id; hold_id: Id
 class NominationOpenHoldTold(TypedDict): cause: HoldCause; reason: str; note: NotRequired[str]; nomination_id: Id
@@ -311,7 +311,7 @@ class Stop(TypedDict): station: Station; standing: ExplanationStanding; rules: l
 class Subject(TypedDict): id: str; kind: SubjectKind; name: str; unit_id: str; standing_body_id: str; earlier_id: str; workplace: str; birth: str; staff_number: str
 SubjectKind: TypeAlias = Literal['collective', 'enterprise', 'individual', 'household']
 class SubjectShown(TypedDict): subject: Subject; facts: list[FactShown]; closed_years: list[ClosedYear]
-class SubscriptionShown(TypedDict): id: str; name: str; address: str; stage: SubscriptionStage; stage_since: str; keys: list[str]; types: list[str]
+class SubscriptionShown(TypedDict): id: str; name: str; address: str; stage: SubscriptionStage; stage_since: str; keys: list[str]; types: list[str]; challenge_failure: str | None
 SubscriptionStage: TypeAlias = Literal['new', 'unproved', 'live', 'ended']
 class SuccessorSent(TypedDict): office: str; account_id: Id
 class TableMappingBody(TypedDict): table: NotRequired[int]; is_read: NotRequired[bool | None]; header_row: NotRequired[int | None]; last_row: NotRequired[int | None]; columns: NotRequired[Mapping[str, Any]]; rows: NotRequired[Mapping[str, bool]]
@@ -415,10 +415,10 @@ class EventsOperations:
     def change_key(self, subscription_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Sign with a new key"
     def end_subscription(self, subscription_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "End a subscription"
     def get(self, place: int) -> SealedEntry: "What an event is about"
-    def list(self, *, after: int = ..., wait: int = ..., type: Many[str] = ..., case: str = ..., page_size: int = ..., limit: int = ...) -> Heard: "Follow what is done"
+    def list(self, *, after: int = ..., wait: int = ..., type: Many[str] = ..., case: str = ..., nomination_id: Id | None = ..., unit_id: Id | None = ..., page_size: int = ..., limit: int = ...) -> Heard: "Follow what is done"
     def secrets(self, subscription_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[str]: "The secrets that a receiver may share with the service"
     def send_again(self, subscription_id: Id, *, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Send again what has not arrived"
-    def stream(self, *, type: Many[str] = ..., case: str = ..., after: int = ...) -> bytes: "Follow what is done as a stream"
+    def stream(self, *, type: Many[str] = ..., case: str = ..., nomination_id: Id | None = ..., unit_id: Id | None = ..., after: int = ...) -> bytes: "Follow what is done as a stream"
     def subscribe(self, *, name: str, address: str, types: Many[str] = ..., key: str | None = ...) -> Receipt: "Subscribe another system to events"
     def subscription(self, subscription_id: Id) -> SubscriptionShown: "A subscription with its keys"
     def subscriptions(self, *, cursor: str = ..., page_size: int = ...) -> Iterator[SubscriptionShown]: "The subscriptions"
@@ -502,7 +502,7 @@ class NominationsOperations:
     def justify_excess(self, nomination_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Give the reason for going over an allowance"
     def keep_dossier(self, nomination_id: Id, *, until: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Keep a dossier longer"
     def letter(self, nomination_id: Id) -> bytes: "The submission letter as a Word draft"
-    def list(self, *, round_id: Id = ..., bloc_id: Id = ..., unit_id: Id = ..., award_id: Id = ..., year: int = ..., stage: Many[NominationStage] | None = ..., text: str = ..., officer: OfficerFilter | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ..., on: dt.date | str | None = ...) -> Iterator[Nomination]: "Nominations that I may read"
+    def list(self, *, round_id: Id = ..., bloc_id: Id = ..., unit_id: Id = ..., award_id: Id = ..., year: int = ..., stage: Many[NominationStage] | None = ..., is_closed: bool | None = ..., text: str = ..., officer: OfficerFilter | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ..., on: dt.date | str | None = ...) -> Iterator[Nomination]: "Nominations that I may read"
     def list_cases_over_allowance(self, *, year: int | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[CaseOverAllowance]: "Nominations over an allowance"
     def list_nomination_allowances(self, nomination_id: Id, *, cursor: str = ..., page_size: int = ...) -> Iterator[AllowanceStatus]: "A nomination's allowances"
     def nomination_paper(self, nomination_id: Id, kind: NominationPaper) -> bytes: "A document of a nomination as a PDF"

@@ -8,6 +8,7 @@ import pytest
 
 from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from api.web.field_descriptions import load_description_tables
+from api.web.openapi import load_openapi_document
 from suyton.adapters.persistence.database import Database
 from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
@@ -170,3 +171,14 @@ def test_every_example_of_a_body_fits_its_schema(described):
     for name, schema in described["components"]["schemas"].items():
         validator = jsonschema.Draft202012Validator(schema | {"components": described["components"]})
         assert [error.message for one in schema.get("examples", ()) for error in validator.iter_errors(one)] == [], name
+
+
+def test_the_fields_that_every_response_has_are_required():
+    schemas = load_openapi_document()["components"]["schemas"]
+
+    def list_optional(name):
+        return set(schemas[name]["properties"]) - set(schemas[name].get("required", ()))
+
+    assert [name for name in ("Receipt", "Nomination", "BlocRound", "Event", "Problem") if list_optional(name)] == []
+    assert list_optional("SealedEntry") == {"translated_reason"}
+    assert "year" in list_optional("Proposal")

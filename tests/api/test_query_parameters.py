@@ -22,6 +22,7 @@ IGNORED = "X-Ignored-Parameters"
         ("/nominations?status=awarded", "the nearest is “stage”"),
         ("/nominations?search=hoa", "the nearest is “text”"),
         ("/nominations?skip=50", "the nearest is “cursor”"),
+        ("/events?cursor=3", "the nearest is “after”"),
         ("/tasks?page=2", "the nearest is “cursor”"),
         ("/history?q=flag", "chain"),
         ("/history?act=signed", "the nearest is “tag”"),
@@ -49,6 +50,10 @@ async def test_a_misspelt_filter_and_one_of_other_operations_are_refused_with_ad
         ("/nominations?lang=en&year=2023&page=1&lang=vi", "lang, page"),
         ("/published?utm_source=zalo&fbclid=1", "utm_source, fbclid"),
         ("/history?lang=en&size=5&request_id=7&traceId=8&valid=1", "lang, size, request_id, traceId, valid"),
+        ("/nominations?job_id=1&tenant_id=2&transactionId=3", "job_id, tenant_id, transactionId"),
+        ("/nominations?unit_id=&text=", "unit_id"),
+        ("/units?pageSize=5", "pageSize"),
+        ("/nominations?year=2023&year=2023&stage=awarded&stage=refused&limit=1&limit=2", None),
         ("/subjects/ban-dan-toc?subject_id=ban-dan-toc", "subject_id"),
         ("/me?page_size=1&cursor=&wait=1&name=x&a=1", "page_size, cursor, wait, name, a"),
         ("/events?_=1766&_type=a", "_, _type"),
@@ -90,3 +95,25 @@ async def test_a_report_without_a_year_is_of_the_year_under_review(unit):
 
 async def test_a_report_refuses_a_year_of_two_digits(unit):
     assert (await unit.ask("/statistics/timeliness", year=26)).status_code == 422
+
+
+@pytest.mark.parametrize(
+    ("path", "advice"),
+    [
+        ("/nominations?unit_id=so-y-te&unit_id=ban-dan-toc", "“unit_id” takes one value"),
+        ("/history?nomination_id=a&nomination_id=", "“nomination_id” takes one value"),
+        ("/history?nomination_id=&page_size=5", "“nomination_id” is empty"),
+        ("/history?nomination_id=nomination:", "“nomination_id” is empty"),
+        ("/events?nomination_id=", "“nomination_id” is empty"),
+        ("/events?unit_id=", "“unit_id” is empty"),
+        ("/events?type=finished-up", "no event type “finished-up”"),
+    ],
+)
+async def test_a_filter_that_would_select_the_wrong_items_is_refused(unit, path, advice):
+    answer = await unit.client.get(API + path, headers=unit.headers | {"Accept-Language": "en"})
+    assert answer.status_code == 422
+    assert advice in answer.json()["detail"]
+
+
+async def test_a_generated_client_may_send_its_unused_filters_empty(auditor):
+    assert await auditor.read("/history", noun="", chain="", nomination_id="") == await auditor.read("/history")

@@ -13,7 +13,7 @@ from suyton.__main__ import run
 from suyton.client import Suyton
 from suyton.client.connection import ServiceConnection
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT
+from tests.api.callers import MERIT, sign_in_client
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import Service
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
@@ -72,7 +72,9 @@ def proposal(folder: Path, **more: str) -> Path:
     return file
 
 
-async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(workstation, papers, capsys):
+async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
+    workstation, anonymous_client, papers, capsys
+):
     await workstation.sign_in("so-y-te")
     assert workstation.file.stat().st_mode & 0o777 == 0o600
     file = proposal(papers)
@@ -92,6 +94,11 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     assert "Đang chờ Sở Nội vụ: " in output
     assert await workstation.run("history", case, "--json") == 0
     assert [one["entry"]["tag"] for one in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]
+    await (await sign_in_client(anonymous_client, "so-noi-vu")).do(
+        f"/nominations/{case}/return", {"reason": "Thiếu dấu"}
+    )
+    assert await workstation.run("history", case) == 0
+    assert "Thiếu dấu" in capsys.readouterr().out.splitlines()[-1], "the newest step comes last"
 
 
 @pytest.mark.parametrize(

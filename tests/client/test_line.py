@@ -165,3 +165,9 @@ def test_a_slow_first_attempt_does_not_use_up_the_time_for_retries(monkeypatch):
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason="Nhầm")
     assert len(answers.asked) == 2
+
+
+def test_a_read_is_sent_again_after_a_broken_connection():
+    page = httpx.Response(200, json={"items": [{"id": "a"}], "next_cursor": ""})
+    with Answers(httpx.ReadError, httpx.ConnectError, page).suyton() as suyton:
+        assert list(suyton.nominations.list()) == [{"id": "a"}]

@@ -1,13 +1,12 @@
 """Case files for inspectors and archives: ZIPs of audit entries, proofs, papers and counts."""
 
 from collections.abc import Collection, Iterable, Iterator
-from datetime import UTC, datetime
 from io import BytesIO
 from typing import BinaryIO
 
 from fastapi.responses import StreamingResponse
 
-from api.errors import LogUnsigned
+from api.errors import CaseFileRestricted, LogUnsigned
 from api.services.papers.of_meetings import (
     RoundPaper,
     SittingPaper,
@@ -16,16 +15,16 @@ from api.services.papers.of_meetings import (
     render_round_pdf,
     render_sitting_pdf,
 )
-from api.services.papers.sources import FILE_NAMES
+from api.services.papers.sources import FILE_NAMES, Reader
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today, summarise_decision
 from api.services.queries.finding_text import format_entry_actor
 from api.services.queries.summary_text import list_grant_lines, list_summary_lines
-from api.services.visibility import check_visible, get_visible_nomination
+from api.services.visibility import get_visible_decision, get_visible_nomination
 from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.features.archive.case_file import build_case_file_zip
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.ballot.paper_count import list_confirmed_counts
@@ -42,24 +41,31 @@ NamedFiles = Iterable[tuple[str, BinaryIO]]
 NAMES_ON_COVER = 8
 
 
-def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
-    case = get_visible_nomination(container.records, visibility, nomination_id)
-    check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
-    packed = build_case_file(container, case, _list_minutes(container, case))
+def stream_nomination_case_file(container: Container, reader: Reader, nomination_id: str) -> StreamingResponse:
+    case = get_visible_nomination(container.records, reader.visibility, nomination_id)
+    _check_may_download(reader, case)
+    packed = build_case_file(container, reader, case, _list_minutes(container, case))
     return stream_file(packed, f"{case.chain.replace(':', '-')}.zip")
 
 
-def stream_decision_case_file(container: Container, visibility: Visibility, decision_id: str) -> StreamingResponse:
+def stream_decision_case_file(container: Container, reader: Reader, decision_id: str) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
-    case = container.records.get_decision(decision_id)
-    check_visible(visibility.can_read_whole_province(case.province_id), "decision", decision_id)
-    return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
+    case = get_visible_decision(container.records, reader.visibility, decision_id)
+    _check_may_download(reader, case)
+    return stream_file(build_case_file(container, reader, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def build_case_file(container: Container, case: Nomination | Decision, minutes: NamedFiles = ()) -> BinaryIO:
+def _check_may_download(reader: Reader, case: Nomination | Decision) -> None:
+    if not reader.visibility.can_read_whole_province(case.province_id):
+        raise CaseFileRestricted()
+
+
+def build_case_file(
+    container: Container, reader: Reader, case: Nomination | Decision, minutes: NamedFiles = ()
+) -> BinaryIO:
     """Build the ZIP, for a nomination with its ballots and decision; raise ApiFault without a signed log."""
     if isinstance(case, Decision):
-        return _pack_case_zip(container, case)
+        return _pack_case_zip(container, reader, case)
     owners = {
         audit_entry.entry.facts.get("source", "") for audit_entry in container.records.list_chain_entries(case.chain)
     }
@@ -73,11 +79,12 @@ def build_case_file(container: Container, case: Nomination | Decision, minutes: 
     changes = container.records.list_issued_changes(grant_ids)
     extra_chains = [f"decision:{one}" for one in grant_ids]
     extra_chains += [one.chain for one in changes if any(to.nomination_id == case.id for to in one.standing)]
-    return _pack_case_zip(container, case, ballots, extra_chains, minutes)
+    return _pack_case_zip(container, reader, case, ballots, extra_chains, minutes)
 
 
 def _pack_case_zip(
     container: Container,
+    reader: Reader,
     case: Nomination | Decision,
     ballots: Collection[str] = (),
     extra_chains: Collection[str] = (),
@@ -93,7 +100,7 @@ def _pack_case_zip(
     entries = log.list_entries_with_positions([chain, *extra_chains])
     content = build_case_history_paper(
         case.title,
-        _list_cover_lines(container, case),
+        _list_cover_lines(container, reader, case),
         [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
         container.papers.office_of(case.province_id),
         container.papers.get_vietnamese_label,
@@ -118,7 +125,7 @@ def _pack_case_zip(
     return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf, minutes)
 
 
-def _list_cover_lines(container: Container, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
+def _list_cover_lines(container: Container, reader: Reader, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
     wording, label = container.wording, container.papers.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
@@ -136,8 +143,7 @@ def _list_cover_lines(container: Container, case: Nomination | Decision) -> Iter
                 wording.format_message("vi", "summary.to_recover", vnd=case.total_vnd),
             )
         return
-    now = datetime.now(UTC)
-    summary = load_summaries_for_today(container.database, container.rulebooks, EVERYTHING, [case], now)[case.id]
+    summary = load_summaries_for_today(container.database, container.rulebooks, reader, [case])[case.id]
     award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
     yield wording.format_message("vi", "summary.award"), award
     yield wording.format_message("vi", "summary.stage"), label("stage.office", case.stage)

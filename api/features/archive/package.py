@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
 from io import BytesIO
 from itertools import chain
 from typing import Any, BinaryIO
@@ -11,6 +10,7 @@ from fastapi.responses import StreamingResponse
 
 from api.errors import LogUnsigned
 from api.features.archive.downloads import build_case_file, list_named_papers
+from api.services.papers.sources import Reader
 from api.services.queries.retention import (
     Dossier,
     format_dossier_title,
@@ -30,20 +30,20 @@ from suyton.domain.documents import DocumentReference, make_safe_file_name
 from suyton.domain.errors import NothingToHandOver
 
 
-def stream_archive_package(container: Container, province_id: str, year: int, at: datetime) -> StreamingResponse:
+def stream_archive_package(container: Container, province_id: str, year: int, reader: Reader) -> StreamingResponse:
     """Stream a ZIP of the year's dossiers that the archive has not yet received.
 
     Raises:
         NothingToHandOver: none is left, or the year has not ended.
         ApiFault: the service has no signed transparency log, or no export slot is free.
     """
-    today = to_local_date(at)
+    today = to_local_date(reader.at)
     dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
     if container.database.log.public_key is None:
         raise LogUnsigned()
-    package = ArchivePackage(container, province_id, year, dossiers, at)
+    package = ArchivePackage(container, province_id, year, dossiers, reader)
     headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always
     # releases its slot.
@@ -65,7 +65,7 @@ class ArchivePackage:
     province_id: str
     year: int
     dossiers: Sequence[Dossier]
-    at: datetime
+    reader: Reader
 
     @property
     def name(self) -> str:
@@ -77,16 +77,16 @@ class ArchivePackage:
             "Source-Organization": province.standing_body_name,
             "External-Identifier": self.name,
             "External-Description": self._format_archive_text("description", year=self.year),
-            "Bagging-Date": f"{self.at.astimezone(HANOI):%Y-%m-%d}",
+            "Bagging-Date": f"{self.reader.at.astimezone(HANOI):%Y-%m-%d}",
         }
-        return stream_bagit_zip(self.name, info, self._generate_payload_files(), self.at)
+        return stream_bagit_zip(self.name, info, self._generate_payload_files(), self.reader.at)
 
     def _generate_payload_files(self) -> Iterator[tuple[str, BinaryIO]]:
         files: list[Sequence[Value]] = []
         papers: list[Sequence[Value]] = []
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
-            yield path, build_case_file(self.container, case)
+            yield path, build_case_file(self.container, self.reader, case)
             entries = self.container.records.list_chain_entries(case.chain)
             named_papers = list_named_papers(self.container, (one.entry for one in entries))
             missing = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]

@@ -15,4 +15,4 @@ router = APIRouter(prefix="/provinces", route_class=SnapshotRoute)
 @router.get("/{province_id}/archive/package")
 def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Response:
     check_archive_access(ctx, province_id)
-    return stream_archive_package(ctx.container, province_id, year, ctx.now)
+    return stream_archive_package(ctx.container, province_id, year, ctx.reader)

@@ -3,11 +3,12 @@
 from fastapi import APIRouter, Response
 from starlette.responses import StreamingResponse
 
-from api.errors import ExportsBusy, LogUnsigned
+from api.errors import CaseFileRestricted, ExportsBusy, LogUnsigned
 from api.features.archive import downloads as case_files
 from api.features.archive.package import stream_archive_package
 from api.routes.query_params import CallerVisibility
 from api.schemas.fields import Year
+from api.services.papers.sources import Reader
 from api.services.visibility import check_visible
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
@@ -25,17 +26,17 @@ archive_router = APIRouter(prefix="/provinces", tags=["organisation"], route_cla
     name="case_file",
     summary="A nomination's case file",
     response_class=Response,
-    responses=describe_errors(errors.Unknown, LogUnsigned),
+    responses=describe_errors(errors.Unknown, CaseFileRestricted, LogUnsigned),
 )
 def download_nomination_case_file(
-    nomination_id: str, visibility: CallerVisibility, container: AppContainer
+    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
 ) -> StreamingResponse:
     """Download all audit entries with their proofs, the papers and the vote counts.
 
     An inspector can check them offline with `suyton verify case`. Only for users who may read the
     whole province.
     """
-    return case_files.stream_nomination_case_file(container, visibility, nomination_id)
+    return case_files.stream_nomination_case_file(container, Reader(caller.actor, caller.at, visibility), nomination_id)
 
 
 @decisions_router.get(
@@ -43,13 +44,13 @@ def download_nomination_case_file(
     name="case_file",
     summary="A decision's case file",
     response_class=Response,
-    responses=describe_errors(errors.Unknown, LogUnsigned),
+    responses=describe_errors(errors.Unknown, CaseFileRestricted, LogUnsigned),
 )
 def download_decision_case_file(
-    decision_id: str, visibility: CallerVisibility, container: AppContainer
+    decision_id: str, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
 ) -> StreamingResponse:
     """Download the case file for an inspector. Each nomination has a separate case file."""
-    return case_files.stream_decision_case_file(container, visibility, decision_id)
+    return case_files.stream_decision_case_file(container, Reader(caller.actor, caller.at, visibility), decision_id)
 
 
 @archive_router.get(
@@ -66,4 +67,4 @@ def download_archive_package(
     check_visible(
         visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
     )
-    return stream_archive_package(container, province_id, year, caller.at)
+    return stream_archive_package(container, province_id, year, Reader(caller.actor, caller.at, visibility))

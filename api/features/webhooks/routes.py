@@ -1,6 +1,8 @@
 """Routes for webhook subscriptions, for a province's administrators."""
 
-from fastapi import APIRouter
+from datetime import datetime
+
+from fastapi import APIRouter, Request
 
 from api.errors import TokenReadsOnly
 from api.features.webhooks.schemas import PENDING_DELIVERY, SUBSCRIPTION_DETAILS, SubscriptionShown
@@ -8,25 +10,27 @@ from api.features.webhooks.service import get_administered_subscription
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.paging import OptionalPage, RequestedPage, cut_page
 from api.schemas.responses import Listed
-from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer, DatabaseDep
+from api.web.auth.identity import SignedIn, get_request_language
+from api.web.container import AppContainer, DatabaseDep, get_app_container
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.features.webhooks.sender import list_hmac_secrets
 from suyton.adapters.features.webhooks.store import Unsent
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.features.webhooks.model import PROCEDURE, REQUESTS, Subscribe
+from suyton.domain.features.webhooks.model import PROCEDURE, REQUESTS, Subscribe, Subscription, SubscriptionStage
 
 router = APIRouter(prefix="/subscriptions", tags=["events"], route_class=JsonRoute)
 
 
 @router.get("", name="subscriptions", summary="The subscriptions", responses=describe_list(SUBSCRIPTION_DETAILS))
-def list_subscriptions(caller: SignedIn, database: DatabaseDep, page: OptionalPage) -> Listed[SubscriptionShown]:
+def list_subscriptions(
+    request: Request, caller: SignedIn, database: DatabaseDep, page: OptionalPage
+) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     found = database.subscriptions.list_for_provinces(province_ids)
-    return cut_page([SubscriptionShown.from_subscription(one, caller.at) for one in found], page)
+    return cut_page([_describe_subscription(request, one, caller.at) for one in found], page)
 
 
 @router.get(
@@ -35,10 +39,21 @@ def list_subscriptions(caller: SignedIn, database: DatabaseDep, page: OptionalPa
     summary="A subscription with its keys",
     responses=describe(SUBSCRIPTION_DETAILS, errors.Unknown),
 )
-def get_subscription(subscription_id: str, caller: SignedIn, database: DatabaseDep) -> SubscriptionShown:
+def get_subscription(
+    subscription_id: str, request: Request, caller: SignedIn, database: DatabaseDep
+) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
     found = get_administered_subscription(database, caller.actor, subscription_id, caller.at)
-    return SubscriptionShown.from_subscription(found, caller.at)
+    return _describe_subscription(request, found, caller.at)
+
+
+def _describe_subscription(request: Request, subscription: Subscription, at: datetime) -> SubscriptionShown:
+    container, failure = get_app_container(request), None
+    if subscription.stage is SubscriptionStage.UNPROVED:
+        for challenge in container.database.subscriptions.list_undelivered_events(subscription.id, limit=1).items:
+            label = container.wording.get_label(get_request_language(request), "delivery", challenge.answer)
+            failure = f"HTTP {label}" if label.isdecimal() else label or None
+    return SubscriptionShown.from_subscription(subscription, at, failure)
 
 
 @router.get(

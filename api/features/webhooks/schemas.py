@@ -24,10 +24,13 @@ class SubscriptionShown:
     """The public keys that verify messages now, newest first."""
     types: tuple[str, ...]
     """The subscribed event types; empty means all."""
+    challenge_failure: str | None = None
+    """While it is `unproved`: why the last challenge failed. `POST …/unsent/retry` sends it again at once."""
 
     @classmethod
-    def from_subscription(cls, subscription: Subscription, at: datetime) -> "SubscriptionShown":
-        return build_from_attributes(cls, subscription, keys=list_webhook_public_keys(subscription, at))
+    def from_subscription(cls, subscription: Subscription, at: datetime, failure: str | None) -> "SubscriptionShown":
+        keys = list_webhook_public_keys(subscription, at)
+        return build_from_attributes(cls, subscription, keys=keys, challenge_failure=failure)
 
 
 SUBSCRIPTION = Subscription(

@@ -61,7 +61,6 @@ from api.services.papers.of_decisions import (
     render_decision_pdf,
 )
 from api.services.papers.previews import build_inline_preview, build_paper_preview
-from api.services.papers.sources import Reader
 from api.services.queries.briefings import load_briefings
 from api.services.queries.history_search import matches_search_query
 from api.services.queries.retention import find_handover_status
@@ -232,8 +231,7 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
             return variables | {"paper": build_paper_preview(content, f"{papers_url}/{stages[-1]}")}
         if ctx.on:
             return variables | {"paper_fault": ctx.say("page.past.no_paper")}
-        reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-        draft = render_decision_pdf(ctx.container.papers, decision.id, DecisionPaper.DRAFT, reader)
+        draft = render_decision_pdf(ctx.container.papers, decision.id, DecisionPaper.DRAFT, ctx.reader)
         office = ctx.container.papers.office_of(decision.province_id)
         return variables | {
             "paper": build_paper_preview(draft.content, f"{papers_url}/drawn/draft"),
@@ -268,7 +266,7 @@ def _load_briefing_before_issue(ctx: PageContext, decision: Decision) -> dict[st
     """Load the signer's card. After the signature it stays only if the record speaks against an award."""
     if decision.stage not in {DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED}:
         return {}
-    briefings = load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.visibility, [decision])
+    briefings = load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.reader, [decision])
     is_draft = decision.stage is DecisionStage.IN_SIGNING
     return {id_: one for id_, one in briefings.items() if is_draft or one.has_findings}
 
@@ -330,7 +328,7 @@ def _list_downloads(ctx: PageContext, decision: Decision) -> Options:
     rendered = [
         (f"{papers_url}/drawn/{one}{past}", ctx.get_label("drawn", one))
         for one in sorted(
-            list_papers_for_reader(sources, decision, Reader(ctx.actor, ctx.now, ctx.visibility)),
+            list_papers_for_reader(sources, decision, ctx.reader),
             key=lambda one: one is DecisionPaper.CERTIFICATE_OVERPRINT,  # after the money table
         )
         if not (ctx.on and one in DRAFT_PAPERS)  # a draft can be rendered only for today

@@ -19,6 +19,7 @@ from api.pages.base.nomination_filter import list_cases_with_selected
 from api.pages.base.reviews import require_review_confirmed
 from api.services.papers.of_decisions import render_unsent_decision_pdf
 from api.services.papers.previews import PdfPreview, build_inline_preview
+from api.services.queries.findings import load_findings
 from api.services.shared_rules import list_case_rules
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import (
@@ -95,8 +96,7 @@ def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str
 
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
     cases = ctx.container.records.find_nominations_by_id(one.id for one in rows).values()
-    readable = [one for one in cases if ctx.visibility.can_read_whole_province(one.province_id)]
-    return ctx.container.database.final_checks.map_findings(readable, ctx.now)
+    return load_findings(ctx.container.database, ctx.reader, cases)
 
 
 def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:

@@ -14,7 +14,6 @@ from api.services.papers import of_decisions, of_meetings, of_nominations, sampl
 from api.services.papers.of_decisions import DecisionPaper, NoticePaper
 from api.services.papers.of_meetings import RoundPaper, SittingPaper
 from api.services.papers.of_nominations import NominationPaper
-from api.services.papers.sources import Reader
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.visibility import check_visible
 from api.web.auth.identity import get_client_ip
@@ -64,9 +63,8 @@ def download_word_template(draft: DraftPaper, ctx: SignedIn) -> Response:
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
 def download_nomination_word_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
-    reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return build_paper_or_page_response(
-        of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, reader, paper)
+        of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, ctx.reader, paper)
     )
 
 
@@ -93,17 +91,15 @@ def render_sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, pag
 
 @router.get("/nominations/{nomination_id}/papers/{kind}")
 def render_nomination_paper(nomination_id: str, kind: NominationPaper, ctx: SignedIn, page: int = 0) -> Response:
-    reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return build_paper_or_page_response(
-        of_nominations.render_nomination_pdf(ctx.container.papers, nomination_id, kind, reader), page
+        of_nominations.render_nomination_pdf(ctx.container.papers, nomination_id, kind, ctx.reader), page
     )
 
 
 @router.get("/decisions/{decision_id}/papers/drawn/{kind}")
 def render_decision_paper(decision_id: str, kind: DecisionPaper, ctx: SignedInAsOfDay, page: int = 0) -> Response:
-    reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     sources = replace(ctx.container.papers, records=ctx.queries_as_of_day)
-    paper = of_decisions.render_decision_pdf(sources, decision_id, kind, reader, is_download=not page)
+    paper = of_decisions.render_decision_pdf(sources, decision_id, kind, ctx.reader, is_download=not page)
     return build_paper_or_page_response(paper, page)
 
 

@@ -163,7 +163,7 @@ def _load_briefings(ctx: PageContext, act: BatchAct, papers: Iterable[DecisionTo
     decisions = [one.decision for one in papers]
     if act is not BatchAct.SIGN or not decisions:
         return {}
-    return load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.visibility, decisions)
+    return load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.reader, decisions)
 
 
 def _redisplay_signing_form(ctx: PageContext) -> Response:

@@ -22,6 +22,7 @@ from api.pages.rounds.leading_places import list_awards_of_leaders
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
+from api.services.queries.findings import load_doubts
 from api.services.queries.pending_acts import group_pending_tasks
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import check_visible
@@ -74,13 +75,12 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
         yield CasePaper(key, name, file, build_preview, size=paper.size, is_folded=paper in dossier.replaced)
     kinds = {paper.kind for paper in nomination.dossier}
     of_case = ctx.container.papers, nomination.id
-    reader = sources.Reader(ctx.actor, ctx.now, ctx.visibility)
     for kind in reversed(of_nominations.list_nomination_paper_kinds(ctx.visibility, nomination)):
         name, file = ctx.get_label("paper", kind), f"{folder}/{kind}"
         if kind in kinds:
             name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
-        render = partial(of_nominations.render_nomination_pdf, *of_case, kind, reader)
+        render = partial(of_nominations.render_nomination_pdf, *of_case, kind, ctx.reader)
         yield CasePaper(
             kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word, is_folded=True
         )
@@ -244,7 +244,7 @@ def redirect_to_history(nomination_id: str) -> Response:
 
 
 def _list_doubts_for_appraiser(ctx: PageContext, case: Nomination) -> list[Finding]:
-    return ctx.container.database.final_checks.list_doubts(case, ctx.now) if is_appraising(ctx, case) else []
+    return load_doubts(ctx.container.database, ctx.reader, case) if is_appraising(ctx, case) else []
 
 
 def _list_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[tuple[str, str]]:

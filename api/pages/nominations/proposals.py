@@ -36,7 +36,7 @@ from api.pages.nominations.proposal_requirements import (
 )
 from api.pages.nominations.proposal_start import format_opening_year, render_proposal_start
 from api.services.papers.of_nominations import NominationPaper, render_paper_for_draft_nomination
-from api.services.papers.sources import Ending, Reader
+from api.services.papers.sources import Ending
 from api.services.queries.open_awards import (
     AwardOpening,
     can_unit_still_propose,
@@ -269,9 +269,8 @@ def download_paper_to_sign(
         papers = draft.papers if draft else ()
         ctx.refusal = RedisplayedForm(ctx.format_domain_error(error), form, 422, papers=papers)
         return _render_proposal_form(ctx, round_, candidature, draft_id)
-    reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return build_paper_or_page_response(
-        render_paper_for_draft_nomination(ctx.container.papers, case, paper, ending, reader)
+        render_paper_for_draft_nomination(ctx.container.papers, case, paper, ending, ctx.reader)
     )
 
 

@@ -26,10 +26,12 @@ from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, Unbind
+from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 
 certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 
 _CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
+_SHOWN = vars(examples.CERTIFICATE) | {"problem": None}
 _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
 
 
@@ -49,7 +51,7 @@ def _list_certificates(request: Request, caller: SignedIn, container: AppContain
     return [CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one)) for one in bound]
 
 
-@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(examples.CERTIFICATE))
+@certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_SHOWN))
 def list_signing_certificates(
     request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
 ) -> Listed[CertificateShown]:
@@ -63,7 +65,7 @@ def list_signing_certificates(
     summary="Link a signing certificate to its holder",
     status_code=201,
     responses=describe(
-        _certificate_receipt("administrator:certificate:bound", "bound"),
+        vars(_certificate_receipt("administrator:certificate:bound", "bound")) | {"problem": None},
         *DATABASE_ACT_ERRORS,
         errors.CertificateTaken,
         errors.CertificateUnreadable,
@@ -150,16 +152,15 @@ _AUTHORITY = {
 _FETCHING = {
     "is_fetching": True,
     "sources": [
-        {
-            "id": examples.HASH,
-            "kind": "crl",
-            "address": "http://ca.example.vn/ca.crl",
-            "authority": _AUTHORITY["name"],
-            "tried_at": "2026-12-21T02:00:00Z",
-            "failure": "http_status",
-            "http_status": 404,
-            "succeeded_at": "2026-12-20T09:00:00Z",
-        }
+        RevocationSource(
+            examples.HASH,
+            SourceKind.CRL,
+            "http://ca.example.vn/ca.crl",
+            str(_AUTHORITY["name"]),
+            tried_at=examples.AT,
+            failure=FetchFailure.HTTP_STATUS,
+            http_status=404,
+        )
     ],
 }
 

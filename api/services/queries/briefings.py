@@ -1,12 +1,12 @@
 """Loads the signer's briefing on draft decisions. Cases, rounds and entries are read in bulk."""
 
 from collections.abc import Sequence
-from datetime import UTC, datetime
 from functools import cache
 
+from api.services.papers.sources import Reader
 from api.services.queries.case_summaries import load_case_summaries
+from api.services.queries.findings import load_findings
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.briefing import (
     BRIEFING_TAGS,
@@ -21,10 +21,10 @@ from suyton.ports import Rulebooks
 
 
 def load_briefings(
-    database: Database, rulebooks: Rulebooks, visibility: Visibility, decisions: Sequence[Decision]
+    database: Database, rulebooks: Rulebooks, reader: Reader, decisions: Sequence[Decision]
 ) -> dict[str, Briefing]:
     """Map each decision's id to its briefing, if the reader belongs to its province's central offices."""
-    records = database.records
+    records, visibility = database.records, reader.visibility
     decisions = [one for one in decisions if visibility.can_read_whole_province(one.province_id)]
     # A correction or cancellation follows no vote.
     cases = records.find_nominations_by_id(
@@ -35,8 +35,7 @@ def load_briefings(
     sources, units = records.map_entries_by_chain([*chains], PRECEDENT_TAGS), records.get_unit_histories()
     summaries = load_case_summaries(records, rulebooks, visibility, cases.values())
     uses = database.allowances.list_uses(list(cases.values()))
-    now = datetime.now(UTC)
-    unmet = database.final_checks.map_findings(cases.values(), now, decisions)
+    unmet = load_findings(database, reader, cases.values(), decisions)
     violations = database.consistency.map_case_violations(cases.values())
     listed = (one for decision in decisions for one in decision.standing)
     names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
@@ -64,12 +63,12 @@ def load_briefings(
             summaries[case.id],
             is_over_allowance=is_over,
             differing=sitting.differing if sitting else (),
-            unmet=unmet[case.id],
+            unmet=unmet.get(case.id, ()),
             violations=violations[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
             others=(
                 *list_earlier_acts(case, own, sources),
-                *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(now)),
+                *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),
             ),
         )
         summary = summaries[case.id]

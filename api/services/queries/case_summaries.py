@@ -7,7 +7,9 @@ from datetime import datetime
 from functools import reduce
 
 from api.services.annulled_votes import mark_annulled_results
+from api.services.papers.sources import Reader
 from api.services.queries.explanations import find_rulebook
+from api.services.queries.findings import load_findings
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
@@ -97,14 +99,11 @@ def load_case_summaries(
 
 
 def load_summaries_for_today(
-    database: Database, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination], now: datetime
+    database: Database, rulebooks: Rulebooks, reader: Reader, cases: Collection[Nomination]
 ) -> dict[str, CaseSummary]:
     """Load the summaries, and for the central offices check the appraised cases against today's records."""
-    summaries = load_case_summaries(database.records, rulebooks, visibility, cases)
-    appraised = [
-        one for one in cases if one.stage in _APPRAISED_STAGES and visibility.can_read_whole_province(one.province_id)
-    ]
-    unmet = database.final_checks.map_findings(appraised, now) if appraised else {}
+    summaries = load_case_summaries(database.records, rulebooks, reader.visibility, cases)
+    unmet = load_findings(database, reader, (one for one in cases if one.stage in _APPRAISED_STAGES))
     return {id_: replace(one, unmet=unmet.get(id_, ())) for id_, one in summaries.items()}
 
 

@@ -15,11 +15,16 @@ from suyton.domain.record.claim_facts import is_discipline_in_year
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Answer, Discipline, Finding, Honour, RecordedHold, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
 
 
 def build_doubt(code: str, **facts: str) -> Finding:
     return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
+
+
+def reveals_discipline(finding: Finding) -> bool:
+    rules = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
+    return finding.code.partition(".")[0] in rules
 
 
 def list_holds_and_measures(

@@ -10,6 +10,7 @@ from suyton.domain.final_check.doubts import (
     list_holds_and_measures,
     list_similar_deeds,
     list_unnamed_awards,
+    reveals_discipline,
 )
 from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
 from suyton.domain.nomination import appraisal
@@ -20,10 +21,9 @@ from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.identity import Resemblance
 from suyton.domain.record.record import NAMESAKE, Answer, Finding, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
+from suyton.domain.rules.terms import CommendationKind
 
 _SLIP_IN_DATES = timedelta(days=31)
-_DISCIPLINE_RULES = GeneralRuleId.DISCIPLINE_PERIOD, Measure.NO_DISCIPLINE, Measure.NEVER_DISCIPLINED
 
 
 @dataclass(frozen=True)
@@ -129,4 +129,4 @@ def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook:
         return False
     verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
     failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
-    return any(one.code.partition(".")[0] in _DISCIPLINE_RULES for one in failed)
+    return any(map(reveals_discipline, failed))

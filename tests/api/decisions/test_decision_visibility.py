@@ -84,7 +84,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(client_without_tem
         assert [one.url for one in answers if not one.is_success] == []
         responses[login] = {str(one.url): one.text for one in answers}
         case_file = await reader.ask("/decisions/d-1/case-file")
-        assert (case_file.status_code == 404) is (login == "ban-dan-toc")
+        assert (case_file.status_code == 403) is (login == "ban-dan-toc")
         client_without_temporal.cookies.clear()
     leaks = [url for url, text in responses["ban-dan-toc"].items() if "SECRET" in text or "Bí Mật" in text]
     assert leaks == []

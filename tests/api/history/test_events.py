@@ -152,3 +152,11 @@ async def test_a_client_that_leaves_a_stream_while_it_catches_up_is_no_internal_
         await streamed(follower, 1, **{"Last-Event-ID": "0"})
         await asyncio.sleep(0.05)
     assert {one.status for one in caplog.records if one.name == "suyton.requests"} == {200}
+
+
+async def test_one_answer_has_all_events_of_a_case_however_long_the_log(auditor, sqlite_database, monkeypatch):
+    monkeypatch.setattr(audit_order, "BATCH_SIZE", 1)
+    for unit in UNITS:
+        samples.propose(sqlite_database, unit)
+    (*_, last), reached = await followed(auditor)
+    assert await auditor.read("/events", case=last["case"]) == {"items": [last], "reached": reached}

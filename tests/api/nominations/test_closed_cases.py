@@ -177,6 +177,6 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(ser
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
-        assert read_problem(await unit.ask(f"{case}/case-file")) == (404, "unknown")
+        assert read_problem(await unit.ask(f"{case}/case-file")) == (403, "case_file_restricted")
     tags = {entry.said["tag"] for _, entry in found.lines}
     assert "clerk:decision:issued" in tags

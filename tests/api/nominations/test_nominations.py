@@ -8,6 +8,7 @@ import pytest
 from temporalio.client import WorkflowHandle, WorkflowQueryFailedError
 from temporalio.service import RPCError, RPCStatusCode
 
+from api.web.container import Container
 from tests.api.callers import (
     API,
     FLAG,
@@ -261,3 +262,5 @@ async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(c
     )
     lost = await unit.read(paths[0])
     assert (lost["is_running"], lost["is_from_database"], lost["status"]["stage"]) == (False, True, "in_bloc")
+    monkeypatch.setattr(Container, "build_workflow_url", lambda *_: "https://temporal.example.vn")
+    assert (await (await sign_in_client(client, "kiem-toan")).read(paths[0]))["temporal_url"] is None

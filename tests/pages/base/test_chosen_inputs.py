@@ -9,7 +9,6 @@ import pytest
 from api.services.acts.openings import CaseOpener
 from api.services.queries.briefings import load_briefings
 from api.services.temporal.sender import ActSender, SentAct
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.calendar import HANOI, deadline_in_working_days
 from suyton.domain.consistency import remedies
@@ -22,7 +21,7 @@ from suyton.domain.nomination.requests import AnswerConsultation, SetDayOfReceip
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount
 from tests.adapters.persistence.wrong_data import Awards
-from tests.api.callers import read_problem, sign_in_client
+from tests.api.callers import build_auditor, read_problem, sign_in_client
 from tests.factories.blanks import blank_decision
 from tests.factories.registrar import FILE
 from tests.fixtures.province import get_this_year
@@ -359,7 +358,7 @@ async def test_one_scan_answers_many_cases_but_neither_two_bodies_nor_both_ways(
 
     recipients = build_recipients([site.read(first.id), site.read(second.id)])
     draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", site.registrar.now, recipients=recipients)
-    briefing = load_briefings(site.database, site.rulebooks, EVERYTHING, [draft])["d-9"]
+    briefing = load_briefings(site.database, site.rulebooks, build_auditor(), [draft])["d-9"]
     assert [[fact.kind for fact in one.unusual] for one in briefing.recipients] == [
         ["objection_undone"],
         ["negative_opinion", "hold"],

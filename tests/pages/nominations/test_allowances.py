@@ -4,9 +4,9 @@ import pytest
 
 from api.services.acts.openings import CaseOpener
 from api.services.queries.briefings import load_briefings
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.decision.decision import build_recipients
-from tests.api.callers import read_problem, sign_in_client
+from tests.api.callers import build_auditor, read_problem, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
 from tests.pages.page_checks import check_page_is_whole
@@ -58,7 +58,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
 
     cases = populated.database.records.list_nominations(NominationFilter(text="kim van")).items
     draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
-    first, second = load_briefings(populated.database, app.state.container.rulebooks, EVERYTHING, [draft])[
+    first, second = load_briefings(populated.database, app.state.container.rulebooks, build_auditor(), [draft])[
         "d-9"
     ].unusual_first
     assert ([(one.kind, one.text) for one in first.unusual], second.unusual) == ([("over_allowance", "Chống dịch")], ())

@@ -22,6 +22,7 @@ from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.record.record import Discipline
+from tests.api.callers import build_auditor
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import PAPER
 from tests.pages.decisions.stored_drafts import change_state
@@ -47,7 +48,7 @@ def load_summary(app, case):
 
 def read_cover_page(app, case):
     container = app.state.container
-    with build_case_file(container, case) as file, ZipFile(file) as archive:
+    with build_case_file(container, build_auditor(), case) as file, ZipFile(file) as archive:
         return " ".join(PdfDocument(archive.read("history.pdf"))[0].get_textpage().get_text_range().split())
 
 

@@ -181,7 +181,8 @@ class HttpWebhookSender:
         self, receiver: Receiver, entry: OrderedEntry, extra_headers: Mapping[str, str] | None = None
     ) -> DeliveryResult:
         subscription = receiver.subscription
-        body = _JSON.dump_json(entry.build_event(self._at))
+        (event,) = await run_in_threadpool(self._order.build_events, [entry], self._at)
+        body = _JSON.dump_json(event)
         number, now = f"event-{entry.place}", datetime.now(UTC)
         signatures = [
             signature

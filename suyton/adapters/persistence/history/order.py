@@ -8,7 +8,7 @@ External systems see the same positions until the database is restored from a ba
 are then published above every position published before: see :class:`PublicPositions`.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Self, cast
@@ -28,6 +28,7 @@ from suyton.adapters.persistence.transactions import Queries, require_found, tak
 from suyton.domain.audit import PositionedEntry, SealedEntry
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
+from suyton.domain.nomination.procedure import CLOSED_STAGES
 
 _LOCK = 0x5375594F72646572
 """The advisory lock for assigning positions; any fixed number will do."""
@@ -87,10 +88,6 @@ class OrderedEntry:
     tag: str
     at: datetime
     chain: str
-
-    def build_event(self, public_url: str) -> Event:
-        link = f"{public_url}/api/v1/events/{self.place}"
-        return Event(self.place, self.tag, self.at, self.chain, link)
 
 
 @dataclass(frozen=True)
@@ -155,8 +152,8 @@ class AuditLogOrder(Queries):
     def list_visible_entries_after(self, position: int, filters: HistoryFilter, limit: int) -> OrderedEntries:
         """List the next visible, matching entries after a public position.
 
-        At most :data:`BATCH_SIZE` positions are scanned, however few match. Raises Unknown for a position that was not
-        reached yet or was lost in a restore.
+        At most :data:`BATCH_SIZE` positions are scanned, however few match, unless an index finds one case's entries.
+        Raises Unknown for a position that was not reached yet or was lost in a restore.
         """
         last = self.assign_and_get_last_position()
         with self._transactions.open_read_session() as session:
@@ -164,10 +161,11 @@ class AuditLogOrder(Queries):
         public_position, position = position, positions.to_internal_position(position)
         if position > last:
             raise Unknown(noun="event", id=str(public_position))
+        end = last if filters.chain else min(position + BATCH_SIZE, last)
         columns = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
             columns.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > position, AuditPositionRow.place <= position + BATCH_SIZE)
+            .where(AuditPositionRow.place > position, AuditPositionRow.place <= end)
             .where(*build_audit_filter_conditions(filters))
             .order_by(AuditPositionRow.place)
             .limit(limit)
@@ -178,7 +176,24 @@ class AuditLogOrder(Queries):
         )
         if len(entries) == limit:
             return OrderedEntries(entries, entries[-1].place)
-        return OrderedEntries(entries, positions.to_public_position(min(position + BATCH_SIZE, last)))
+        return OrderedEntries(entries, positions.to_public_position(end))
+
+    def build_events(self, entries: Sequence[OrderedEntry], public_url: str) -> tuple[Event, ...]:
+        """Build the events of these entries, adding the stage that each act led to."""
+        if not entries:
+            return ()
+        with self._transactions.open_read_session() as session:
+            positions = PublicPositions.load_from_database(session)
+            internal = [positions.to_internal_position(one.place) for one in entries]
+            query = select(_POSITION, EntryRow.stage_to).join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            stages = dict(session.execute(query.where(_POSITION.in_(internal))).all())
+
+        def build_event(entry: OrderedEntry, stage: str) -> Event:
+            is_closed = stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None
+            link = f"{public_url}/api/v1/events/{entry.place}"
+            return Event(entry.place, entry.tag, entry.at, entry.chain, link, stage=stage, is_closed=is_closed)
+
+        return tuple(build_event(one, stages.get(at, "")) for one, at in zip(entries, internal, strict=True))
 
     def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""

@@ -51,6 +51,7 @@ from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
 from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.redaction import redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
@@ -106,6 +107,8 @@ class HistoryFilter:
     """Only acts on the cases of whoever is honoured under this name."""
     award_year: int = 0
     """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
+    is_consulted: bool = False
+    """Whether the reader may read ``chain`` as a consulted agency, which the entries themselves do not show."""
 
 
 # Built once: building a frequent statement costs more than running it.
@@ -128,6 +131,12 @@ class AuditQueries(DatedQueries):
         if visibility.everything or not visibility.province_ids:
             return visibility.everything
         return bool(self._find_first_value(select(literal(chain).in_(_select_provincial_chains(visibility)))))
+
+    def find_chain_by_id(self, case_id: str) -> str:
+        """Return the chain of the case with this id; a nomination's if there is none yet."""
+        chains = [f"{case_type}:{case_id}" for case_type in CASE_TYPES]
+        stored = self._list_values(select(ChainRow.chain).where(ChainRow.chain.in_(chains)))
+        return min(stored, key=chains.index, default=f"nomination:{case_id}")
 
     def list_audit_entries(
         self, wanted: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
@@ -342,7 +351,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
         wheres.extend([EntryRow.at >= filters.since] if filters.since else [])
         wheres.extend([EntryRow.at < filters.before] if filters.before else [])
     visibility = filters.visible_to
-    if visibility is not None and not visibility.everything:
+    if visibility is not None and not (visibility.everything or (filters.chain and filters.is_consulted)):
         wheres.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
     return wheres
 

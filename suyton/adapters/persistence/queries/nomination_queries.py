@@ -119,6 +119,8 @@ class NominationFilter:
     honoured_name: str = ""
     is_credited: bool = False
     """Whether ``unit_id`` means the unit credited with the award, after mergers."""
+    is_closed: bool = False
+    """Only cases that have ended."""
 
     @property
     def credits_successor_units(self) -> bool:
@@ -451,6 +453,7 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         (row.round_id, filters.round_id),
         (row.occupation, filters.occupation),
         (row.honoured_name, filters.honoured_name),
+        (row.is_closed, filters.is_closed),
     )
     wheres += [column == value for column, value in equal if value]
     if filters.is_free:

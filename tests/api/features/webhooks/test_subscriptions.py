@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime
 
+import pytest
+
 from suyton.adapters.persistence.history.order import OrderedEntry
 from tests.api.callers import make_unique_key, read_problem
 from tests.fixtures.province import PASSWORD
@@ -69,3 +71,12 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_dat
     assert await admin.read_list("/tasks") == []
     due = subscription_store.list_events_due_for_retry(id_, datetime.now(UTC))
     assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"
+
+
+@pytest.mark.parametrize(("result", "told"), [("plain", "SUYTON_WEBHOOKS_INSIDE"), ("404", "HTTP 404")])
+async def test_a_subscription_says_why_its_challenge_failed(admin, sqlite_database, result, told):
+    id_, store = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions
+    assert (await admin.read(f"/subscriptions/{id_}"))["challenge_failure"] is None
+    (challenge,) = store.list_undelivered_events(id_).items
+    store.record_failed_delivery(id_, challenge, result, datetime.now(UTC))
+    assert told in (await admin.read(f"/subscriptions/{id_}"))["challenge_failure"]

@@ -1,0 +1,34 @@
+"""Loads what speaks against awards for a reader, who is logged if that reveals a disciplinary measure."""
+
+from collections.abc import Collection, Iterable
+
+from api.services.papers.sources import Reader
+from api.services.visibility import log_discipline_read
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.decision import Decision
+from suyton.domain.final_check.doubts import reveals_discipline
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.record import Finding
+
+
+def load_findings(
+    database: Database, reader: Reader, cases: Iterable[Nomination], decisions: Collection[Decision] = ()
+) -> dict[str, tuple[Finding, ...]]:
+    """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
+    readable = [one for one in cases if reader.visibility.can_read_whole_province(one.province_id)]
+    findings = database.final_checks.map_findings(readable, reader.at, decisions) if readable else {}
+    for case in readable:
+        _log_reader(database, reader, case, findings[case.id])
+    return findings
+
+
+def load_doubts(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
+    """List what the appraiser should know beside the verdict."""
+    doubts = database.final_checks.list_doubts(case, reader.at)
+    _log_reader(database, reader, case, doubts)
+    return doubts
+
+
+def _log_reader(database: Database, reader: Reader, case: Nomination, findings: Iterable[Finding]) -> None:
+    if any(map(reveals_discipline, findings)):
+        log_discipline_read(database.personal, case.honoured_id, case.record_unit_id, reader.actor, reader.at)

@@ -1,0 +1,43 @@
+"""A program's form is read as it was meant, or refused."""
+
+import pytest
+
+from suyton.adapters.persistence.accounts.accounts import Account
+from tests.api.callers import API, MERIT, make_unique_key, read_problem
+
+URL_ENCODED = {"Content-Type": "application/x-www-form-urlencoded"}
+
+
+async def test_a_vietnamese_password_needs_no_escaping(client_without_temporal, sqlite_database):
+    password = "con mèo ngủ trên mái nhà"
+    sqlite_database.credentials.change_password(Account("so-y-te", "so-y-te", "Sở Y tế"), password, "")
+    body = f"login=so-y-te&password={password}"
+    answer = await client_without_temporal.post(f"{API}/tokens", content=body.encode(), headers=URL_ENCODED)
+    assert answer.status_code == 201
+
+
+@pytest.mark.parametrize("password", [b"m\xe8o", b"m%E8o"])
+async def test_a_password_in_another_encoding_is_not_called_wrong(client_without_temporal, password):
+    body = b"login=so-y-te&password=" + password
+    answer = await client_without_temporal.post(f"{API}/tokens", content=body, headers=URL_ENCODED)
+    assert read_problem(answer) == (422, "request_invalid")
+    assert "UTF-8" in answer.json()["detail"]
+
+
+@pytest.mark.parametrize(
+    ("parts", "code", "told"),
+    [
+        ([("achievement", (None, b"C\xfd\xecu h\xf4\xf2"))], "request_invalid", "“achievement” is not UTF-8"),
+        ([("award_id", (None, "advanced_worker"))], "request_invalid", "“award_id” takes one value"),
+        ([("summary", ("summary.txt", b"text"))], "request_invalid", "takes text"),
+        ([("year", (None, "26"))], "request_invalid", "four digits"),
+        ([("other", ("a.txt", b"text"))] * 101, "request_invalid", "more than 100 files"),
+        ([("achievement", (None, "Cứu hộ")), ("other", ("", b""))], "dossier_incomplete", "Submission letter"),
+    ],
+)
+async def test_a_proposal_is_refused_for_what_is_really_wrong(unit, parts, code, told):
+    sent = [("award_id", (None, MERIT)), ("kind", (None, "sudden")), *parts]
+    headers = unit.headers | {"Idempotency-Key": make_unique_key(), "Accept-Language": "en"}
+    answer = await unit.client.post(f"{API}/nominations", files=sent, headers=headers)
+    assert read_problem(answer) == (422, code)
+    assert told in answer.text
