@@ -29,7 +29,7 @@ if [ $# -gt 0 ]; then
     [ "$(read_setting SUYTON_PUBLIC_URL)" = "$1" ] || echo "SUYTON_PUBLIC_URL is set already; change it in .env." >&2
 fi
 
-backups=$(read_setting BACKUP_DIR)
+backups=$(read_setting BACKUP_DIR | sed "s|^~|$HOME|")
 for folder in config config/trust config/trust/roots config/trust/intermediates config/trust/crls signing-keys; do
     add_folder $folder
 done

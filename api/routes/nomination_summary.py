@@ -45,9 +45,10 @@ from suyton.wording import Language
 router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 
 _OUTLINES = {
-    NominationStage.IN_COUNCIL: ("review_in_council", Role.COUNCIL_MEMBER),
-    NominationStage.IN_SIGNING: ("sign_and_issue", Role.CHAIRMAN),
+    NominationStage.IN_COUNCIL: ("review_in_council", "council"),
+    NominationStage.IN_SIGNING: ("sign_and_issue", "peoples_committee"),
 }
+"""The action and the body that a reader outside the central offices is told."""
 
 
 @router.get(
@@ -145,10 +146,9 @@ class SummaryBuilder:
         """Name the body that has the case while only the central offices may see its pending votes or signatures."""
         case = self._case
         if case.stage in _OUTLINES and not self._visibility.can_read_whole_province(case.province_id):
-            (action, role), province = _OUTLINES[case.stage], self._names.provinces_by_id[case.province_id]
-            who = self._names.get_role_scope_name(role, province.id if role is Role.CHAIRMAN else province.council_id)
-            names = self._label("outlined_task", action), self._label("role", role)
-            yield AwaitedAction(action, names[0], role, names[1], (who,), due_at=None, is_late=False)
+            (action, body), province = _OUTLINES[case.stage], self._names.provinces_by_id[case.province_id]
+            action_name, body_name = (self._label("outlined_task", one) for one in (action, body))
+            yield AwaitedAction(action, action_name, body, body_name, (f"{body_name}, {province.name}",), None, False)
 
     def _build_vote(self, vote: VoteResult) -> VoteSummary:
         return VoteSummary(

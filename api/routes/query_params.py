@@ -8,7 +8,7 @@ from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
 from api.schemas.fields import Year
-from api.services.visibility import compute_visibility, get_user_province_id, may_read_nomination
+from api.services.visibility import compute_visibility, get_user_province_id, may_read_decision, may_read_nomination
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer, RecordsDep, RulebooksDep
@@ -62,7 +62,10 @@ def narrow_to_case(
         raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id" if nomination_id else name)
     if visibility and visibility.agency_ids and case_type == "nomination":
         found = records.find_nominations_by_id([case_id]).values()
-        filters = replace(filters, is_consulted=any(may_read_nomination(visibility, one) for one in found))
+        filters = replace(filters, is_chain_readable=any(may_read_nomination(visibility, one) for one in found))
+    if visibility and case_type == "decision":
+        decisions = records.find_decisions_by_id([case_id]).values()
+        filters = replace(filters, is_chain_readable=any(may_read_decision(visibility, one) for one in decisions))
     return replace(filters, chain=chain)
 
 

@@ -20,7 +20,7 @@ class AwaitedAction:
     action_name: str
     """The act, in words."""
     role: str
-    """The code of the role that must act."""
+    """The code of the role that must act; `council` or `peoples_committee` for a whole body."""
     role_name: str
     """The role, in words."""
     who: tuple[str, ...]

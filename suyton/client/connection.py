@@ -8,6 +8,8 @@ import httpx
 
 PATIENCE_SECONDS = 30
 """How long a request is retried after its first failure, while the service is unavailable or the connection breaks."""
+TIMEOUT_SECONDS = 90
+"""Longer than the longest `wait` for events."""
 READING = frozenset({"GET", "HEAD"})
 KEY = "Idempotency-Key"
 API = "/api/v1"
@@ -41,7 +43,7 @@ class ServiceConnection:
 
     def __init__(self, address: str, *, transport: httpx.BaseTransport | None = None) -> None:
         self.address = address.rstrip("/")
-        self._http = httpx.Client(base_url=self.address + API, timeout=60, transport=transport)
+        self._http = httpx.Client(base_url=self.address + API, timeout=TIMEOUT_SECONDS, transport=transport)
 
     def __enter__(self) -> Self:
         return self

@@ -33,9 +33,9 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
 
     assert (await list_own(is_closed=False))[case_id] is False
     assert case_id not in await list_own(is_closed=True)
-    assert await list_awaited() == [("review_in_council", "council_member")]
+    assert await list_awaited() == [("review_in_council", "council")]
     await advance_nomination(anonymous_client, case_id, "in_signing")
-    assert await list_awaited() == [("sign_and_issue", "chairman")]
+    assert await list_awaited() == [("sign_and_issue", "peoples_committee")]
 
     await advance_nomination(anonymous_client, case_id, "awarded")
     assert (await list_own(is_closed=True))[case_id] is True
@@ -49,6 +49,7 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
     assert [(one["stage"], one["is_closed"]) for one in events[-2:]] == [("in_signing", False), ("awarded", True)]
     assert await unit.read_list("/events", case=case_id) == events
     assert await unit.read_list("/events", case=case_id, unit_id=UNIT, type="awarded") == events[-1:]
+    assert await unit.read_list("/events", case=decision["id"], type="issued")
     assert len(await unit.read_list("/history", chain=case_id)) == len(events)
     assert read_problem(await unit.ask("/events", nomination_id=f"{case_id}x")) == (404, "unknown")
     assert read_problem(await unit.ask("/events", case=f"{case_id}x")) == (404, "unknown")

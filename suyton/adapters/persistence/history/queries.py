@@ -107,8 +107,8 @@ class HistoryFilter:
     """Only acts on the cases of whoever is honoured under this name."""
     award_year: int = 0
     """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
-    is_consulted: bool = False
-    """Whether the reader may read ``chain`` as a consulted agency, which the entries themselves do not show."""
+    is_chain_readable: bool = False
+    """Whether the reader may read ``chain`` although its entries do not show it: an issued decision, or a consultation."""
 
 
 # Built once: building a frequent statement costs more than running it.
@@ -351,7 +351,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
         wheres.extend([EntryRow.at >= filters.since] if filters.since else [])
         wheres.extend([EntryRow.at < filters.before] if filters.before else [])
     visibility = filters.visible_to
-    if visibility is not None and not (visibility.everything or (filters.chain and filters.is_consulted)):
+    if visibility is not None and not (visibility.everything or (filters.chain and filters.is_chain_readable)):
         wheres.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
     return wheres
 
