@@ -16,8 +16,8 @@ from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS
 class _Utf8MultiPartParser(MultiPartParser):
     _part_size = 0
 
-    def on_part_data(self, data: bytes, start: int, end: int) -> None:
-        super().on_part_data(data, start, end)
+    def on_part_data(self, chunk: bytes, start: int, end: int) -> None:
+        super().on_part_data(chunk, start, end)
         self._part_size += end - start
 
     def on_part_end(self) -> None:

@@ -5,7 +5,6 @@ import ast
 from tests.architecture.source import sources
 
 UNFILTERED_FOR = {
-    "api/features/archive/downloads.py": "those who read the whole province",
     "api/pages/decisions/papers.py": "the public list",
     "api/routes/papers.py": "the public list",
 }

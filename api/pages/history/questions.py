@@ -193,8 +193,9 @@ def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[st
     action = about.pop("act", "")
     yield from about.items()
     yield "year", str(parsed.year or "")
-    yield "since", parsed.since.isoformat() if parsed.since else ""
-    yield "until", parsed.until.isoformat() if parsed.until else ""
+    if not parsed.is_range_doubtful:
+        yield "since", parsed.since.isoformat() if parsed.since else ""
+        yield "until", parsed.until.isoformat() if parsed.until else ""
     # For one unit, person or decision, list the whole history and highlight the action, not filter by it.
     yield "about" if about.keys() & {"unit_id", "honoured", "chain"} else "act", action
 

@@ -31,6 +31,8 @@ class ParsedQuestion:
     """The number of a decision, such as ``03/QĐ-UBND``."""
     unknown: tuple[str, ...] = ()
     """Unrecognised phrases, as typed."""
+    is_range_doubtful: bool = False
+    """Whether an unknown word stands before a date and may change its meaning, as in “before December”."""
 
 
 class QuestionWord(NamedTuple):
@@ -99,12 +101,11 @@ def parse_audit_search_query(
     for filler in _find_name_matches(words, {"": [("", one) for one in stop_words]}, frozenset()):
         clear.update(range(filler.start, filler.start + filler.length))
     unmatched = [at for at in range(len(words)) if at not in clear or at in unread_periods]
-    if any(place.start - 1 in unmatched for _, place in periods):  # as in “before December”
-        since = until = None
+    is_doubtful = any(place.start - 1 in unmatched for _, place in periods)
     # Join adjacent unrecognised words into phrases.
     runs = groupby(enumerate(unmatched), key=lambda one: one[1] - one[0])
     unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)
-    return ParsedQuestion(meant, in_year, since, until, number, (*wrong_days, *unknown))
+    return ParsedQuestion(meant, in_year, since, until, number, (*wrong_days, *unknown), is_doubtful)
 
 
 _WORD = re.compile(r"[^\W_]+")
