@@ -25,19 +25,31 @@ async def test_a_password_in_another_encoding_is_not_called_wrong(client_without
 
 
 @pytest.mark.parametrize(
-    ("parts", "code", "told"),
+    ("parts", "told"),
     [
-        ([("achievement", (None, b"C\xfd\xecu h\xf4\xf2"))], "request_invalid", "“achievement” is not UTF-8"),
-        ([("award_id", (None, "advanced_worker"))], "request_invalid", "“award_id” takes one value"),
-        ([("summary", ("summary.txt", b"text"))], "request_invalid", "takes text"),
-        ([("year", (None, "26"))], "request_invalid", "four digits"),
-        ([("other", ("a.txt", b"text"))] * 101, "request_invalid", "more than 100 files"),
-        ([("achievement", (None, "Cứu hộ")), ("other", ("", b""))], "dossier_incomplete", "Submission letter"),
+        ([("achievement", (None, b"C\xfd\xecu h\xf4\xf2"))], "“achievement” is not UTF-8"),
+        ([("award_id", (None, "advanced_worker"))], "“award_id” takes one value"),
+        ([("summary", ("summary.txt", b"text"))], "takes text"),
+        ([("year", (None, "26"))], "four digits"),
+        ([("other", ("a.txt", b"text"))] * 101, "more than 100 files"),
     ],
 )
-async def test_a_proposal_is_refused_for_what_is_really_wrong(unit, parts, code, told):
+async def test_a_proposal_is_refused_for_what_is_really_wrong(unit, parts, told):
     sent = [("award_id", (None, MERIT)), ("kind", (None, "sudden")), *parts]
     headers = unit.headers | {"Idempotency-Key": make_unique_key(), "Accept-Language": "en"}
     answer = await unit.client.post(f"{API}/nominations", files=sent, headers=headers)
-    assert read_problem(answer) == (422, code)
+    assert read_problem(answer) == (422, "request_invalid")
     assert told in answer.text
+
+
+async def test_a_file_input_that_a_browser_leaves_empty_is_left_out(unit):
+    parts = {
+        'name="award_id"': MERIT,
+        'name="kind"': "sudden",
+        'name="achievement"': "Cứu hộ",
+        'name="other"; filename=""': "",
+    }
+    body = "".join(f"--x\r\nContent-Disposition: form-data; {head}\r\n\r\n{text}\r\n" for head, text in parts.items())
+    headers = unit.headers | {"Idempotency-Key": make_unique_key(), "Content-Type": "multipart/form-data; boundary=x"}
+    answer = await unit.client.post(f"{API}/nominations", content=f"{body}--x--\r\n", headers=headers)
+    assert read_problem(answer) == (422, "dossier_incomplete")
