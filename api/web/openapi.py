@@ -31,7 +31,6 @@ PROBLEM_MEDIA_TYPE = "application/problem+json"
 PROBLEM_SCHEMA = {
     "type": "object",
     "description": "A problem document (RFC 9457).",
-    "required": ["type", "title", "status", "detail", "code", "facts", "concerns"],
     "properties": {
         "type": {"type": "string", "description": "`urn:suyton:problem:` and the code."},
         "title": {"type": "string", "description": "The kind of problem, in the caller's language."},

@@ -61,7 +61,7 @@ def test_every_operation_imports_and_no_body_is_untyped(theirs):
 def test_a_code_of_a_later_release_is_read_as_a_string(theirs):
     def parse_code(code: str) -> str:
         problem = {"type": "", "title": "", "status": 409, "detail": "", "code": code, "facts": {}, "concerns": []}
-        return theirs.models.Problem.from_dict(problem).code
+        return theirs.models.Problem.from_dict(problem | {"lists": {}, "next_steps": []}).code
 
     assert parse_code("wrong_stage") is theirs.models.ProblemCode.WRONG_STAGE
     assert parse_code("not_invented_yet") == "not_invented_yet"

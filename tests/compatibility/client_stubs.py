@@ -28,8 +28,6 @@ Id: TypeAlias = str | Receipt
 """
 SCALARS = {"string": "str", "integer": "int", "number": "float", "boolean": "bool", "null": "None"}
 SENT_FORMATS = {"date": "dt.date | str", "date-time": "dt.datetime | str", "binary": "Path"}
-SOMETIMES_ABSENT = {"translated_reason"}
-"""A response has all its other fields, also those that the document calls optional because they have a default."""
 
 
 def render_stubs(document: Json) -> str:
@@ -106,7 +104,7 @@ class TypeRenderer:
         fields = []
         for field, one in schema["properties"].items():
             kind = self.render(one, is_sent=is_sent, field=field)
-            is_optional = field not in schema.get("required", ()) if is_sent else field in SOMETIMES_ABSENT
+            is_optional = field not in schema.get("required", ())
             fields.append(f"{field}: NotRequired[{kind}]" if is_optional else f"{field}: {kind}")
         return f"class {name}({base}): {'; '.join(fields) or '...'}"
 
