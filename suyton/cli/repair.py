@@ -160,7 +160,8 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
     elif kinds and not dry_run:
         yield STALLED_ADVICE
     yield from (format_console_message("console.ballot_voided", ballot=one) for one in report.void_ballots)
-    yield from (format_console_message("console.ballot_without_key", ballot=one) for one in report.keyless_ballots)
+    keyless = "console.ballot_without_key" if dry_run else "console.ballot_being_voided"
+    yield from (format_console_message(keyless, ballot=one) for one in report.keyless_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
     yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired)
 

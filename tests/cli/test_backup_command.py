@@ -107,10 +107,17 @@ def test_a_repair_says_how_many_and_what_to_do_before_it_names_them():
     assert case.startswith("✓ nomination:a: no workflow runs")
 
 
-@pytest.mark.parametrize(("field", "words"), [("keyless_ballots", "Put it back"), ("void_ballots", "is void")])
-def test_a_repair_names_each_ballot_without_a_key(field, words, monkeypatch):
+@pytest.mark.parametrize(
+    ("field", "dry_run", "words"),
+    [
+        ("keyless_ballots", True, "Put it back"),
+        ("keyless_ballots", False, "being voided"),
+        ("void_ballots", False, "is void"),
+    ],
+)
+def test_a_repair_names_each_ballot_without_a_key(field, dry_run, words, monkeypatch):
     monkeypatch.setattr("suyton.cli.base.get_console_language", lambda: "en")
-    _, line = format_repair_report(RepairReport((), (), **{field: ("2026.vhxh.b1",)}), dry_run=False)
+    _, line = format_repair_report(RepairReport((), (), **{field: ("2026.vhxh.b1",)}), dry_run=dry_run)
     assert (line[0], "2026.vhxh.b1" in line, words in line) == ("!", True, True)
 
 
