@@ -16,6 +16,11 @@ case ${1-https://} in
     *) echo "Usage: $0 [PUBLIC_URL], such as https://thidua.example.vn" >&2; exit 2 ;;
 esac
 
+if [ -e config/payload.keys ] && [ ! -e .env ]; then
+    echo "This installation has lost its .env. Copy it back, or create an empty one to get new passwords." >&2
+    exit 1
+fi
+
 touch .env
 chmod 600 .env
 [ -z "$(tail -c 1 .env)" ] || echo >> .env
@@ -34,7 +39,8 @@ for folder in config config/trust config/trust/roots config/trust/intermediates 
     add_folder $folder
 done
 add_folder "${backups:-backups}"
-chown 10001 "${backups:-backups}"
+# Docker creates a missing folder for root. One that holds files may be somebody else's.
+[ -n "$(ls -A "${backups:-backups}")" ] || chown 10001 "${backups:-backups}"
 
 # New keys could not decrypt the cases of an installation that has lost its own.
 if ! has_setting SUYTON_PAYLOAD_KEYS_FILE; then

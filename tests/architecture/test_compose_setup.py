@@ -57,12 +57,13 @@ def test_a_hand_written_file_keeps_its_values(checkout):
     assert (checkout / "disk/copies").is_dir()
 
 
-def test_lost_payload_keys_are_not_replaced_by_new_ones(checkout):
+@pytest.mark.parametrize("lost", ["config/payload.keys", ".env"])
+def test_lost_secrets_are_not_replaced_by_new_ones(checkout, lost):
     set_up(checkout)
-    (checkout / "config/payload.keys").unlink()
+    (checkout / lost).unlink()
     again = set_up(checkout)
     assert (again.returncode, "Copy it back" in again.stderr) == (1, True)
-    assert not (checkout / "config/payload.keys").exists()
+    assert not (checkout / lost).exists()
 
 
 def test_an_argument_that_is_no_url_changes_nothing(checkout):
