@@ -13,7 +13,6 @@ from tests.demo.api_route import Users
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, read_page, without_papers
-from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 
 pytestmark = [
@@ -93,6 +92,9 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     year = case.split("/")[2][:4]
     assert (await tourist.post("/demo/tours/du-an-3")).url.path == "/demo", "tours are taken in order"
     assert (await tourist.post(SECOND_TOUR)).url.path == f"/rounds/{year}.du-an-2/proposal"
-    assert list_tour_buttons(await open_as(tourist, "kiem-toan", "/statistics")) == [], "another role leaves the tour"
+    other = await tourist.post("/sign-in", data=to_certificate.given | {"login": "kiem-toan", "next": "/statistics"})
+    assert (other.url.path, list_tour_buttons(read_page(other.text))) == ("/statistics", []), (
+        "another role leaves the tour"
+    )
     rounds = (await (await users.get("so-noi-vu")).ask("/rounds")).json()["items"]
     assert {one["bloc_id"] for one in rounds} == {"du-an-1", "du-an-2"}, "the examples' blocs stay free"

@@ -21,6 +21,7 @@ from suyton.wording import LANGUAGES
 
 SIGNING_ACTIONS = ("signed", "signed_for")
 """Actions that are attributed to the signer, whoever made the audit entry."""
+_APPROVING_ACTIONS = ("appraised", "approved", "signed")
 _COLLECTIVE_REFUSAL_TAGS = ("bloc:nomination:not_acclaimed", "council:nomination:not_recommended")
 _COLLECTIVE_APPROVAL_TAGS = ("bloc:nomination:acclaimed", "council:nomination:recommended")
 COLLECTIVE_RESULT_TAGS = (*_COLLECTIVE_APPROVAL_TAGS, *_COLLECTIVE_REFUSAL_TAGS)
@@ -114,6 +115,12 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
 
     known = dict(_map_search_terms_by_filter(ctx))
     parsed = parse(known)
+    if parsed.meant.get("act") in _APPROVING_ACTIONS:
+        words = [word for action, word in known["act"] if action in _APPROVING_ACTIONS]
+        if any(phrase.lower() in words for phrase in parsed.unknown):
+            known["act"] = [("approved", word) for word in words]  # “appraised and signed” asks who approved
+            fillers = [[*one, *words] for one in fillers]
+            parsed = parse(known)
     if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
         known["account_id"] = _list_accounts_preferring_signers(ctx)
         parsed = parse(known)

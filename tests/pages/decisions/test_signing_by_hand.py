@@ -31,7 +31,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await chairman.open(f"/signing?decision_id={middle}")
         await chairman.do("send_back", {"reason": "Thử xong"})
         await chairman.assert_sees("Không có văn bản nào chờ ký")
-    async with open_browser_as(browser, service_after_story.base_url, "van-thu") as clerk:
+    async with open_browser_as(browser, service_after_story.base_url, "van-thu", script=True) as clerk:
         await clerk.open("/signing")
         await clerk.page.locator('[name="publish"]').uncheck()
         await clerk.open(f"/signing?decision_id={last}")

@@ -179,6 +179,13 @@ async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_si
     )
 
 
+@pytest.mark.parametrize("question", ["Who appraised and signed Ban Dân tộc?", "Ai thẩm định và ký Ban Dân tộc?"])
+async def test_two_steps_of_an_approval_are_answered_together(visitor, question):
+    await sign_in(visitor, "kiem-toan")
+    answer = await visitor.get("/history", params={"q": question}, follow_redirects=True)
+    assert (answer.url.params.get("about"), answer.url.params.get("unit_id")) == ("approved", "ban-dan-toc")
+
+
 async def test_a_name_that_two_accounts_have_leads_to_a_question_for_each(visitor):
     await sign_in(visitor, "kiem-toan")
     declined = await visitor.get("/history", params={"q": "What did Vi Thị Hoài An approve?"}, follow_redirects=True)

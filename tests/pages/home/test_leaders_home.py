@@ -27,3 +27,4 @@ async def test_adopting_is_not_the_main_step_while_cross_checks_are_missing(popu
     assert '<a class="button" href="/rounds/2021.noi-chinh/scores' in home
     page = (await visitor.get("/rounds/2021.noi-chinh")).text
     assert '<a class="button main stretch" href="/rounds/2021.noi-chinh/checks"' in page
+    assert '<button type="submit">Chốt điểm' in (await visitor.get("/rounds/2021.noi-chinh/scores")).text
