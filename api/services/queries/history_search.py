@@ -32,7 +32,7 @@ class ParsedQuestion:
     unknown: tuple[str, ...] = ()
     """Unrecognised phrases, as typed."""
     is_range_doubtful: bool = False
-    """Whether an unknown word stands before a date and may change its meaning, as in “before December”."""
+    """True if an unknown word precedes a date and may change its meaning, as in “before December”."""
 
 
 class QuestionWord(NamedTuple):

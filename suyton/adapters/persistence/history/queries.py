@@ -108,7 +108,7 @@ class HistoryFilter:
     award_year: int = 0
     """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
     is_chain_readable: bool = False
-    """Whether the reader may read ``chain`` although its entries do not show it: an issued decision, or a consultation."""
+    """True skips the visibility filter for ``chain``, because the caller has checked that the reader may read it."""
 
 
 # Built once: building a frequent statement costs more than running it.
