@@ -31,6 +31,7 @@ from suyton.cli.base import (
     reason_option,
     var_option,
 )
+from suyton.cli.database_location import locate_database
 from suyton.cli.invariants import report_violations
 from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
@@ -41,7 +42,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, StoreUnavailable
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
-from suyton.process import CannotStart, build_sqlite_url
+from suyton.process import CannotStart
 from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
@@ -112,9 +113,7 @@ def locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
     """Find the database and document store in the settings, else in ``home``; raise CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return StoreSettings.read(environ)
-    if (home / "suyton.db").exists():
-        return StoreSettings(database_url=build_sqlite_url(home), store_dir=home / "documents")
-    raise CannotStart(f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL.")
+    return StoreSettings(database_url=locate_database(environ, home), store_dir=home / "documents")
 
 
 @contextmanager

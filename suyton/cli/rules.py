@@ -17,13 +17,15 @@ from suyton.adapters.rules.describing import describe_edition, list_award_routes
 from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.reference_page import render_reference_page
-from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option
+from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option, var_option
+from suyton.cli.database_location import locate_database
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.case_types import PROCEDURES
 from suyton.domain.rules.edition import Difference, Stated, list_edition_differences
 from suyton.domain.rules.terms import Ratio
-from suyton.settings import DatabaseSettings, SettingsFault
+from suyton.process import CannotStart
+from suyton.settings import SettingsFault
 from suyton.wording import Language
 from suyton.wording.provisions import format_provision
 
@@ -34,9 +36,7 @@ EXAMPLES = (10, 15, 17)
 P = ParamSpec("P")
 rules = CommandGroup()
 overlay_option = click.option("--overlay", default="", show_default=False, help="Apply a province's overlay.")
-province_option = click.option(
-    "--province", "province_id", default="", help="Apply its own rules (SUYTON_DATABASE_URL)."
-)
+province_option = click.option("--province", "province_id", default="", help="Apply its own rules, from the database.")
 
 
 class NotInPacksError(Exception):
@@ -87,7 +87,7 @@ def print_yielded_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None
 
     @wraps(produce)
     def run(*args: P.args, **kwargs: P.kwargs) -> None:
-        with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, status=1):
+        with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, CannotStart, status=1):
             lines = list(produce(*args, **kwargs))
         try:
             sys.stdout.writelines(f"{line}\n" for line in lines)
@@ -102,15 +102,16 @@ def print_yielded_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None
 @click.argument("path", metavar="[FILE]", type=Path, required=False, help="A province's file, or a folder with packs/.")
 @overlay_option
 @province_option
-def check_packs(path: Path | None, overlay: str, province_id: str) -> None:
+@var_option
+def check_packs(path: Path | None, overlay: str, province_id: str, home: Path) -> None:
     """Validate the rule packs and a province's rules. Exit with 1 if a rule is invalid or cannot take effect."""
-    with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, status=1):
+    with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, CannotStart, status=1):
         if path and not path.is_dir():
             if path.suffix != ".toml" or overlay:
                 raise NotInPacksError(f"{path}: name one province's file that ends in .toml, or a folder with packs/.")
             path, overlay = None, str(path)
-        packs = _load_packs(overlay, province_id, path)
-        faults = list(list_rule_faults(packs, datetime.now(HANOI).date(), _read_bloc_ids(province_id)))
+        packs = _load_packs(overlay, province_id, home, path)
+        faults = list(list_rule_faults(packs, datetime.now(HANOI).date(), _read_bloc_ids(province_id, home)))
     for line in (*_describe_packs(packs), *(f"✗ {one}" for one in faults)):
         click.echo(line)
     if faults:
@@ -129,10 +130,10 @@ def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | 
         yield f"{conflict.facts['path']}: {wording.format_message(language, f'error.{conflict.code}', **conflict.facts)}"
 
 
-def _read_bloc_ids(province_id: str) -> Collection[str] | None:
+def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:
     if not province_id:
         return None
-    with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
+    with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
         return database.records.list_administered_blocs(province_id)
 
 
@@ -162,10 +163,11 @@ def list_keys() -> Iterator[str]:
 @rules.command("list")
 @overlay_option
 @province_option
+@var_option
 @print_yielded_lines
-def list_awards(overlay: str, province_id: str) -> Iterator[str]:
+def list_awards(overlay: str, province_id: str, home: Path) -> Iterator[str]:
     """List the awards of each pack, with their routes."""
-    for pack in _load_packs(overlay, province_id).list_source_packs():
+    for pack in _load_packs(overlay, province_id, home).list_source_packs():
         yield f"{pack.edition_id}: {pack.title}"
         for award in pack.awards:
             decided_by = pack.provisions[f"award.{award.id}.decided_by"].value
@@ -180,12 +182,13 @@ def list_awards(overlay: str, province_id: str) -> Iterator[str]:
 @language_option
 @overlay_option
 @province_option
+@var_option
 @print_yielded_lines
 def explain_award(
-    award_id: str, pack_id: str | None, language: Language, overlay: str, province_id: str
+    award_id: str, pack_id: str | None, language: Language, overlay: str, province_id: str, home: Path
 ) -> Iterator[str]:
     """Show an award's provisions, with their sources."""
-    packs = _load_packs(overlay, province_id).list_source_packs()
+    packs = _load_packs(overlay, province_id, home).list_source_packs()
     pack = _get_pack(packs, pack_id) if pack_id else packs[-1]
     printer = RulePrinter(language, (pack,))
     found = describe_edition(pack).provisions_for_all_awards
@@ -209,13 +212,14 @@ def explain_award(
 @language_option
 @overlay_option
 @province_option
+@var_option
 @print_yielded_lines
 def diff_packs(
-    old_name: str, new_name: str, award_id: str | None, language: Language, overlay: str, province_id: str
+    old_name: str, new_name: str, award_id: str | None, language: Language, overlay: str, province_id: str, home: Path
 ) -> Iterator[str]:
     """Show the differences between two packs."""
     old = _find_pack(old_name, RulePacks.load(overlay=overlay))
-    new = _find_pack(new_name, _load_packs(overlay, province_id))
+    new = _find_pack(new_name, _load_packs(overlay, province_id, home))
     if award_id and award_id not in {one.id for pack in (old, new) for one in pack.awards}:
         _get_award(new, award_id)
     printer = RulePrinter(language, (old, new))
@@ -247,12 +251,12 @@ def list_acts(case: str) -> Iterator[str]:
             yield f"      at {', '.join(sorted(row.at))}{leads} [{row.tag}]"
 
 
-def _load_packs(overlay: str, province_id: str, directory: Path | None = None) -> RulePacks:
+def _load_packs(overlay: str, province_id: str, home: Path, directory: Path | None = None) -> RulePacks:
     """Load the packs with the requested overlay file and the province's own rules."""
     packs = RulePacks.load(directory, overlay)
     if not province_id:
         return packs
-    with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
+    with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
         known = [one.id for one in database.records.list_provinces()]
         if province_id not in known:
             raise NotInPacksError(

@@ -106,9 +106,21 @@ def is_importable_table_kind(paper_kind: str) -> bool:
     return paper_kind.endswith("_list")
 
 
-def is_scanned_decision_kind(paper_kind: str) -> bool:
-    """Return whether this kind of paper is a scanned decision: a PDF, or a photo of each page."""
-    return paper_kind in {"paper_original", "assignment_scan"}
+_SCAN_TYPES = ("pdf", "png", "jpg")
+_TABLE_TYPES = ("xlsx", "xls", "ods", "csv", "docx")
+_TYPES_BY_PAPER_KIND = {
+    "paper_original": _SCAN_TYPES,
+    "assignment_scan": _SCAN_TYPES,
+    "signed_paper": ("pdf",),
+    "signature_picture": ("png",),
+    "draft_template": ("docx",),
+}
+
+
+def list_usable_file_types(paper_kind: str, allowed: tuple[str, ...]) -> tuple[str, ...]:
+    """List those of the ``allowed`` types that can serve as this kind of paper."""
+    usable = _TABLE_TYPES if is_importable_table_kind(paper_kind) else _TYPES_BY_PAPER_KIND.get(paper_kind, allowed)
+    return tuple(one for one in usable if one in allowed) or allowed
 
 
 def get_file_extension(name: str) -> str:

@@ -37,7 +37,7 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     assert "pdf, csv, xls" in refused.json()["detail"]
     digest = hashlib.sha256(content).hexdigest()
     assert read_problem(await unit.ask(f"/documents/{digest}")) == (404, "unknown")
-    misnamed = await unit.upload("bao-cao.docx", "achievement_report", build_plain_pdf())
+    misnamed = await unit.upload("bao-cao.bat", "achievement_report", b"echo")
     assert read_problem(misnamed) == (422, "file_misnamed")
 
 

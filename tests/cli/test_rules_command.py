@@ -1,6 +1,7 @@
 """``suyton rules``: what it prints, and the one line it prints instead where something is wrong."""
 
 import re
+import shutil
 
 import pytest
 
@@ -165,4 +166,10 @@ def test_the_keys_of_a_real_file_are_all_explained(capsys):
 
 def test_an_unknown_province_is_refused(sqlite_database, sqlite_url, capsys):
     assert run(["rules", "check", "--province", "sonha"], {"SUYTON_DATABASE_URL": sqlite_url}) == 1
+    assert "no province “sonha”" in capsys.readouterr().err
+
+
+def test_a_provinces_rules_are_found_in_the_data_folder(sqlite_template, tmp_path, capsys):
+    shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
+    assert run(["rules", "check", "--province", "sonha", "--var", str(tmp_path)], {}) == 1
     assert "no province “sonha”" in capsys.readouterr().err

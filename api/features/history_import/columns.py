@@ -23,6 +23,7 @@ from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, ListMapping
 from suyton.domain.features.history_import import phrases as history_phrases
+from suyton.domain.features.history_import.grants import GrantReader, has_reservation
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
 from suyton.domain.record.award_names import index_awards_by_name
@@ -30,6 +31,7 @@ from suyton.domain.record.earlier_awards import (
     BODY_MARK,
     AwardReader,
     Giver,
+    count_awards,
     depends_on_giver,
     find_award_name,
     find_body,
@@ -65,6 +67,10 @@ class HistoryFormat:
         self._award_choices = {name: rule.id for rule, both in names for name in both}
         self._award_ids = index_awards_by_name(setting.awards)
         self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
+        unit_names = (name for names in setting.unit_names.values() for name in names)
+        bare_names = (re.sub(r"(?i)^(tỉnh|thành phố) ", "", name) for name in setting.province_names)
+        headings = (self._heading(name) for name in (*labels.FACTS, *labels.DETAILS))
+        self._grants = GrantReader([*bare_names, *unit_names, *self._award_choices, *headings])
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
         self._name_award = cache(self._join_award_and_givers)
@@ -85,7 +91,8 @@ class HistoryFormat:
             has_doubtful_name=has_doubtful_name,
             list_implied_texts=self._list_implied_texts,
             is_long=True,
-            build_splitter=partial(HistoryLayout, read_years=self._read_years),
+            build_splitter=partial(HistoryLayout, read_years=self._read_years, grants=self._grants),
+            doubt_error="cell_fault.not_granted",
             guess_more_columns=labels.guess_fact_columns,
             labels={
                 SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
@@ -125,6 +132,7 @@ class HistoryFormat:
                 self._heading("post"),
                 also_headed=(setting.say("field.post"),),
                 clues=replace(POST_CLUES, recognize=None),
+                has_names=True,
                 shown_under=NAME,
             ),
             Column(
@@ -140,6 +148,7 @@ class HistoryFormat:
                 self._heading("workplace"),
                 30,
                 clues=Clues(workplace, spans_rows=True, repeats=True),
+                has_names=True,
                 shown_under="unit",
             ),
             Column(
@@ -151,6 +160,7 @@ class HistoryFormat:
                 derived_from="workplace",
                 asks_if_empty=True,
                 is_remembered=False,
+                has_names=True,
                 clues=Clues("(đơn vị|cơ quan) (quản lý|chủ quản|cấp trên)|trực thuộc", recognize=self.units.find_unit),
             ),
         ]
@@ -278,10 +288,14 @@ class HistoryFormat:
         return Guessed(self._setting.province.id) if isinstance(reading, NotUnderstood) else reading
 
     def _read_award(self, text: str) -> Reading:
-        if UNCLEAR_MARK in text:
+        if text in self._award_choices or text in self._award_choices.values():
+            return Read(self._award_choices.get(text, text))
+        if UNCLEAR_MARK in text or has_reservation(text):
             return NotUnderstood()
-        known = text if text in self._award_choices.values() else self._award_ids.get(canonicalize_award_name(text))
-        return Read(known) if known else self._awards.read(text)
+        if known := self._award_ids.get(canonicalize_award_name(text)):
+            return Read(known)
+        name = text.partition(BODY_MARK)[0] if depends_on_giver(text) else text  # the reader judges the bodies
+        return self._awards.read(text) if self._grants.is_grant(name) or not count_awards(name) else NotUnderstood()
 
     def _read_section_label(self, label: str) -> str:
         """Return the last line of a label that names a unit, other than the bodies that collect all units' lists."""
@@ -379,7 +393,7 @@ class HistoryFormat:
     def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
         """Return an award's name with every body that the row names for it, if the body decides which award it is."""
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
-        name = text if is_known or UNCLEAR_MARK in text else strip_lead_in(text)
+        name = text if is_known or UNCLEAR_MARK in text or not self._grants.is_grant(text) else strip_lead_in(text)
         if UNCLEAR_MARK in text or not depends_on_giver(name):
             return name
         givers = [body or giver, history_phrases.read_decision_symbol(number)]

@@ -5,11 +5,14 @@ table. The nearest place counts.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import chain
 
+from api.features.history_import.doubts import GrantDoubts
 from api.features.history_import.labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, NAME, YEAR, read_headings
 from api.features.history_import.row_facts import RowFacts, Slot
 from suyton.adapters.spreadsheets.list_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.features.history_import.grants import GrantReader
 from suyton.domain.text.readings import Reading
 
 
@@ -18,8 +21,8 @@ class HistoryLayout:
 
     fields: Collection[str] = frozenset((*FACTS, *DETAILS))
 
-    def __init__(self, table: Table, read_years: Callable[[str], Reading]) -> None:
-        self._table, self._read_years = table, read_years
+    def __init__(self, table: Table, read_years: Callable[[str], Reading], grants: GrantReader) -> None:
+        self._table, self._read_years, self._doubts = table, read_years, GrantDoubts(table, grants)
         columns = {column: name for column, name in table.columns.items() if name in self.fields}
         self._named = {c: read_headings(table.header.texts.get(c, ()), name == AWARD) for c, name in columns.items()}
         self._slots = [Slot(c, name, self._named[c]) for c, name in columns.items() if name in FACTS]
@@ -32,6 +35,8 @@ class HistoryLayout:
         self._year_above = ""
         for name in DETAILS:
             self._assign_details(name, [column for column in details if details[column] == name])
+        for slot in self._slots:
+            slot.doubts = self._doubts.list_heading_doubts(slot.column, chain(*slot.details.values()))
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
         """Return whether all that a column's headings name is true of a slot."""
@@ -63,7 +68,9 @@ class HistoryLayout:
         if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
             parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
+        doubts = self._doubts.list_row_doubts(row, texts) if parts else []
         for part in parts:
+            part.doubts = [*doubts, *part.doubts]
             if is_continued and self._year_above and not part.texts[YEAR]:
                 part.texts[YEAR] = self._year_above
                 part.guessed.add(YEAR)

@@ -26,6 +26,7 @@ from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.list_format import RowPart
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.features.history_import.grants import has_reservation
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
     guess_rating,
@@ -95,6 +96,8 @@ class Slot:
     named: Mapping[str, str]
     """The year, award, decision and awarding body that its headings name, by field id."""
     details: dict[str, list[int]] = field(default_factory=dict)
+    doubts: Sequence[str] = ()
+    """The headings that are not understood as a grant."""
 
 
 class RowFacts:
@@ -148,10 +151,15 @@ class RowFacts:
             self._left_out.append(text)
             self._is_revoked = True
             return
-        for piece in [text] if slot.kind == INITIATIVE else split_award_cell(text):
-            if part := self._read_piece(slot, piece):
-                part.columns |= dict.fromkeys(part.texts, slot.column)
-                yield part
+        pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
+        parts = [(piece, part) for piece in pieces if (part := self._read_piece(slot, piece))]
+        # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
+        is_reserved = any(map(has_reservation, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts)))
+        for _, part in parts:
+            part.columns |= dict.fromkeys(part.texts, slot.column)
+            is_asked_about = any(has_reservation(part.texts.get(name, "")) for name in (AWARD, RATING))
+            part.doubts = [text] if is_reserved and not is_asked_about else []
+            yield part
 
     def _take_award_of_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
         """Guess that a row whose only award column is empty has the award of its title or group row."""
@@ -194,8 +202,14 @@ class RowFacts:
             return found
         lent = [
             (
-                Slot(0, AWARD, {**lender.named, **slot.named}, lender.details | slot.details),
-                RowPart(dict(part.texts), dict(part.columns)),
+                Slot(
+                    0,
+                    AWARD,
+                    {**lender.named, **slot.named},
+                    lender.details | slot.details,
+                    [*lender.doubts, *slot.doubts],
+                ),
+                RowPart(dict(part.texts), dict(part.columns), doubts=part.doubts),
             )
             for slot in years
             for lender, part in lenders
@@ -272,7 +286,7 @@ class RowFacts:
         if 1 < len(years) != count:
             return [part]
         own_years = [{YEAR: year} for year in years] if len(years) == count else [{}] * count
-        return [RowPart(part.texts | year, dict(part.columns), set(part.guessed)) for year in own_years]
+        return [RowPart(part.texts | year, dict(part.columns), set(part.guessed), part.doubts) for year in own_years]
 
     def _choose_parts_of_decision(self, parts: list[RowPart]) -> list[RowPart]:
         """Choose which of a row's awards its decision number belongs to.
@@ -303,6 +317,9 @@ class RowFacts:
     def _complete(self, slot: Slot, part: RowPart) -> RowPart:
         """Fill in what the row does not say from the headings, and from the rows above the table."""
         texts, context = part.texts, {**self._row.inherited, **slot.named}
+        headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
+        decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
+        part.doubts = [*headings, *part.doubts, *filter(has_reservation, decisions)]
         if AWARD in texts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))
@@ -408,7 +425,9 @@ def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
         alike = (
             one for one in joined if one.texts[YEAR] == part.texts[YEAR] and not any(one.texts[name] for name in own)
         )
-        host = next(alike, None) if own and not part.texts[AWARD] else None
+        host = (
+            next((one for one in alike if one.doubts == part.doubts), None) if own and not part.texts[AWARD] else None
+        )
         if host is None:
             joined.append(part)
             continue

@@ -95,6 +95,7 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
                 read_label=lambda label: "" if label.isupper() else known.find_code_by_name(label),
                 spans_rows=True,
             ),
+            has_names=True,
             asks_if_empty=True,
         ),
     ]

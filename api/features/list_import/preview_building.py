@@ -24,7 +24,7 @@ from api.services.skipped_rows import Translator, format_cell_place
 from suyton.adapters.spreadsheets.builder import format_column_letters
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
-from suyton.adapters.spreadsheets.list_format import REMARK, TAKE, Column, FilledList, ListEntry, Question
+from suyton.adapters.spreadsheets.list_format import LIST_QUESTIONS, Column, FilledList, ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
 from suyton.adapters.spreadsheets.table_finding import Table
@@ -258,9 +258,10 @@ class _Questions:
         return QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
 
     def _describe(self, question: Question) -> QuestionPreview:
-        if question.field == REMARK:
-            choices = {TAKE: self._ctx.say("list.take_rows"), IGNORED: self._ctx.say("list.skip_rows")}
-            question = replace(question, options=choices, label=self._ctx.say("list.remark"))
+        if answers := LIST_QUESTIONS.get(question.field):
+            say, key = self._ctx.say, f"list_question.{question.field}"
+            choices = {one: say(f"{key}_{'skip' if one == IGNORED else one}", **question.facts) for one in answers}
+            question = replace(question, options=choices, label=say(key))
         column = self._columns.get(question.field)
         options = [ListOption(value, label) for value, label in question.options.items()]
         if column and not column.choices and options:

@@ -48,6 +48,7 @@ AWARD_CLUES = Clues(
     read_label=phrases.get_label_if_names_award,
     split=phrases.split_awards,
     skips_earlier_years=True,
+    tick_words=("đề nghị",),
 )
 _SUMMARY_CLUES = Clues(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
@@ -201,7 +202,7 @@ def _list_particulars_columns(
 ) -> list[Column]:
     return [
         build_honorific_column(ctx, label("honorific", Honorific), NAME),
-        Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, shown_under=NAME),
+        Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, has_names=True, shown_under=NAME),
         Column(
             "address",
             ctx.say("field.address"),
@@ -210,6 +211,7 @@ def _list_particulars_columns(
             clues=Clues(
                 "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$", spans_rows=True
             ),
+            has_names=True,
             shown_under=NAME,
         ),
         Column("nationality", ctx.say("field.nationality"), 24, shown_under=NAME),

@@ -1,11 +1,11 @@
 """The columns of a list of units, and the ways in which offices write them."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import partial
 
 from api.features.list_import.context import ImportContext
-from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text, strip_bullet
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
@@ -16,7 +16,8 @@ from suyton.domain.text.office_phrases import (
     is_unit_name,
     read_bloc_name_from_label,
 )
-from suyton.domain.text.phrases import match_whole
+from suyton.domain.text.phrases import find_all, match_whole, normalize_phrase, strip_bullet, trim_name
+from suyton.domain.units.kinds import guess_unit_kind
 from suyton.wording import Language
 
 LEADER, DEPUTY = "leader", "deputy"
@@ -28,8 +29,8 @@ def list_template_columns(ctx: ImportContext) -> list[Column]:
 
 def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
     leaders = [
-        Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng")),
-        Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó")),
+        Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng"), has_names=True),
+        Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó"), has_names=True),
     ]
     columns = [*_list_unit_spreadsheet_columns(ctx, *ctx.languages), *leaders]
     return ListFormat(
@@ -63,6 +64,7 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
             ctx.say("page.unit_page.short_name"),
             20,
             clues=Clues(pattern="(tên )?(viết |gọi )?tắt|tên ngắn"),
+            has_names=True,
         ),
         Column(
             "bloc",
@@ -74,6 +76,7 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
                 read_label=read_bloc_name_from_label,
                 spans_rows=True,
             ),
+            has_names=True,
         ),
         Column(
             "place",
@@ -89,14 +92,24 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
                 ),
             ),
         ),
-        Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
+        Column(
+            "kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",), guess=partial(_guess_kind, kinds)
+        ),
         Column(
             "parent",
             ctx.say("page.unit_page.parent"),
             50,
             also_headed=("Đơn vị cấp trên", "Parent unit", "Trực thuộc", "Cơ quan chủ quản", "Đơn vị chủ quản"),
+            has_names=True,
         ),
     ]
+
+
+def _guess_kind(kinds: Mapping[str, UnitKind], text: str) -> str:
+    """Guess a kind from the beginning of a unit's name, such as “Bệnh viện”, or from words that only one label has."""
+    words = normalize_phrase(text)
+    fitting = {kind for label, kind in kinds.items() if words and find_all(words, normalize_phrase(label))}
+    return guess_unit_kind(text) or (fitting.pop() if len(fitting) == 1 else "")
 
 
 def _split_bloc_row_into_unit_rows(texts: dict[str, str]) -> Iterator[dict[str, str]]:
@@ -116,13 +129,13 @@ def _split_cell_into_unit_names(text: str) -> list[str]:
     names: list[str] = []
     for part in filter(None, text.split(";")):
         first, *lines = part.strip().split("\n")
-        names.append(strip_bullet(first))
+        names.append(first)
         for line in lines:
             if strip_bullet(line) != line or is_unit_name(line):
-                names.append(strip_bullet(line))
+                names.append(line)
             else:
                 names[-1] += f"\n{line}"
-    return [name.rstrip(".,") for name in names] if len(names) > 1 else [text]
+    return list(map(trim_name, names))
 
 
 _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)
@@ -130,7 +143,6 @@ _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.
 
 def _normalise_unit_row(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
     """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
-    texts["name"] = texts["name"].rstrip(".,;")
     remark = _REMARK.fullmatch(texts["name"][:300])
     if remark and guess_bloc_leader_or_deputy(remark[2]):
         texts["name"], texts["place"] = remark[1], texts["place"] or remark[2]

@@ -35,9 +35,8 @@ from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
 from suyton.domain.round.bloc_round import build_round_id
-from suyton.domain.units.document_settings import OwnOffice
 from suyton.domain.units.organisation import Province
-from suyton.domain.units.province_procedure import PROCEDURE, CentreAct, CentreStage
+from suyton.domain.units.province_procedure import OFFICE_ENTERED, PROCEDURE, CentreAct, CentreStage
 from suyton.domain.units.province_settings import (
     PASSKEY_ROLES,
     REQUIRED_ROLES,
@@ -198,7 +197,8 @@ def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[Se
     _, own = centres.find_province_and_settings(province.id)
     has_file = ctx.container.papers.office_of.has_office_file(province.id)
     text = say("page.set_up.from_file" if has_file else "page.set_up.no_office")
-    is_entered = own is not None and own.office != OwnOffice()
+    confirmed = HistoryFilter(chain=f"province:{province.id}", tag=OFFICE_ENTERED)
+    is_entered = bool(ctx.container.records.list_audit_entries(confirmed, "", 1).items)
     if is_entered:
         text = say("page.set_up.office")
     yield SetupChecklistItem("office", has_file or is_entered, text, f"{here}/office")
@@ -253,7 +253,9 @@ def _build_staffing_setup_item(
         role: [name for scope in province.province_level_scope_ids for name in names[role, scope]]
         for role in REQUIRED_ROLES
     }
-    unstaffed = [ctx.name_lookup.get_unit_name(one) for one in units if not names[Role.UNIT_OFFICER, one]]
+    # A parent acts for the units under it.
+    on_their_own = (one for one in units if ctx.name_lookup.unit_histories.get_history(one).parent_id not in units)
+    unstaffed = [ctx.name_lookup.get_unit_name(one) for one in on_their_own if not names[Role.UNIT_OFFICER, one]]
     text = ctx.say("page.set_up.alone", names=_format_short_unit_list(ctx, unstaffed)) if unstaffed else ""
     listed = tuple((role, _format_short_name_list(ctx, every)) for role, every in held.items())
     return SetupChecklistItem("people", all(held.values()) and not unstaffed, text, "/people", listed)
@@ -268,16 +270,22 @@ def _build_council_chair_setup_item(ctx: PageContext, province: Province) -> Set
 
 def _build_delegation_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem | None:
     """Build the checklist item for delegated signing; None if the province has no vice-chairman."""
-    accounts = ctx.container.database.accounts
-    signing = {one.signer_id for one in accounts.list_signing_assignments(province.id) if one.is_live(ctx.now)}
-    vices = accounts.list_role_holders({Role.VICE_CHAIRMAN}, province.id, ctx.now)
-    unassigned = [account.name for account, _ in vices if account.id not in signing]
+    vices = list_vice_chairmen(ctx, province.id)
+    unassigned = [name for name, may_sign in vices if not may_sign]
     if not vices:
         return None
     text = ctx.say("page.set_up.assigned", count=len(vices))
     if unassigned:
         text = ctx.say("page.set_up.unassigned", names=_format_short_name_list(ctx, unassigned))
     return SetupChecklistItem("assignments", not unassigned, text, "/people")
+
+
+def list_vice_chairmen(ctx: PageContext, province_id: str) -> list[tuple[str, bool]]:
+    """List the name of each vice-chairman, and whether they have a signing authority."""
+    accounts = ctx.container.database.accounts
+    signing = {one.signer_id for one in accounts.list_signing_assignments(province_id) if one.is_live(ctx.now)}
+    vices = accounts.list_role_holders({Role.VICE_CHAIRMAN}, province_id, ctx.now)
+    return [(account.name, account.id in signing) for account, _ in vices]
 
 
 def _format_short_unit_list(ctx: PageContext, names: Iterable[str]) -> str:

@@ -67,7 +67,7 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision, has_signer_left
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.documents import is_importable_table_kind, is_scanned_decision_kind
+from suyton.domain.documents import is_importable_table_kind, list_usable_file_types
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.summary import CaseSummary
@@ -428,14 +428,10 @@ class PageContext(PageFormatter):
     def generate_idempotency_key(self) -> str:
         return uuid4().hex
 
-    def get_accepted_extensions(self, paper_kind: str) -> str:
-        if is_scanned_decision_kind(paper_kind):
-            return ".pdf,.jpg,.jpeg,.png"
-        return TABLE_ENDINGS if is_importable_table_kind(paper_kind) else self.allowed_upload_extensions
-
-    @property
-    def allowed_upload_extensions(self) -> str:
-        kinds = self.container.settings.upload_kinds
+    def get_accepted_extensions(self, paper_kind: str = "") -> str:
+        if is_importable_table_kind(paper_kind):
+            return TABLE_ENDINGS
+        kinds = list_usable_file_types(paper_kind, self.container.settings.upload_kinds)
         more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 

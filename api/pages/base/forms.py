@@ -31,6 +31,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
 from suyton.domain.sitting.procedure import SittingAct
+from suyton.domain.text.written_points import parse_points
 from suyton.wording import Language
 
 EnumT = TypeVar("EnumT", bound=StrEnum)
@@ -325,10 +326,9 @@ def parse_vietnam_datetime(text: str, default_time: time = time.min) -> datetime
 
 def parse_score(text: str, field: str = "") -> Decimal:
     """Parse `96,5` or `96.5` as a decimal, or raise `FormError`."""
-    written = text.replace(" ", "").replace(",", ".")
-    if not re.fullmatch(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})", written):
+    if (points := parse_points(text)) is None:
         raise FormError("score_unreadable", field, given=text)
-    return Decimal(written)
+    return points
 
 
 def parse_criterion_points(text: str, criterion: str, field: str = "") -> Decimal:

@@ -11,7 +11,7 @@ from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
-from api.pages.admin.provinces import render_new_province_form, render_setup_checklist
+from api.pages.admin.provinces import list_vice_chairmen, render_new_province_form, render_setup_checklist
 from api.pages.base.act_forms import list_agency_options
 from api.pages.base.bulk_acts import build_bulk_act_url
 from api.pages.base.candidates import find_rank_and_score
@@ -364,8 +364,10 @@ def _render_signing_home(ctx: PageContext) -> Response:
     found = {one.chain: one for one in add_expected_prizes(ctx.container.papers, drafts, ctx.now)}
     papers = [(one, found[one.task.subject]) for one in all_todos if _is_signing_task(one)]
     is_clerk = bool(ctx.actor.scopes(Role.RECORDS_CLERK, ctx.now))
+    vices = list_vice_chairmen(ctx, ctx.province_id) if ctx.actor.scopes(Role.CHAIRMAN, ctx.now) else []
     return ctx.render_page(
         "home/papers.html",
+        lacks_delegate=bool(vices) and not any(may_sign for _, may_sign in vices),
         papers=papers,
         doing=_choose_headline_act(ctx, *papers[0]) if papers else "",
         print_url=build_printable_draft_url,

@@ -29,6 +29,7 @@ from api.services.visibility import check_visible
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url, build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
+from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font, decode_text_file
 from suyton.domain.authority import Role
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
@@ -120,7 +121,7 @@ def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.Rende
         return PaperPreview(fault=ctx.format_domain_error(refusal))
 
 
-MAX_TEXT_PREVIEW_BYTES = 100_000
+MAX_TEXT_PREVIEW_LENGTH = 100_000
 
 
 def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> PaperPreview:
@@ -130,7 +131,9 @@ def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> Paper
             return PaperPreview(previews.PdfPreview(url, page_texts, paper.sha256))
         if paper.media_type == MEDIA_TYPES["txt"]:
             with ctx.container.store.open(paper.sha256) as content:
-                return PaperPreview(text=content.read(MAX_TEXT_PREVIEW_BYTES).decode(errors="replace"))
+                text = decode_text_file(content.read())
+            note = ctx.say("page.paper.text_cut") if len(text) > MAX_TEXT_PREVIEW_LENGTH else ""
+            return PaperPreview(text=decode_guessed_legacy_font(text[:MAX_TEXT_PREVIEW_LENGTH]), fault=note)
     except DomainError:  # unreadable, or missing from the store
         return PaperPreview(fault=ctx.say("page.nomination.not_opened"))
     return PaperPreview(fault=ctx.say("page.nomination.not_shown"))

@@ -190,6 +190,9 @@ def _apply_row_edit_and_render(ctx: PageContext, round_id: str, form: Form) -> R
     rows = insert_move_or_remove_row(submitted.rows, action, -1 if position is None else position)
     # The pasted text has become rows, and must not be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED_TABLE_FIELD]
+    if submitted.bonus_maximum:
+        others = [pair for pair in others if pair[0] != "bonus_maximum"]
+        others.append(("bonus_maximum", f"{submitted.bonus_maximum.normalize():f}"))
     ctx.refusal = RedisplayedForm("", Form(FormData(others)), 200)
     return render_score_table_editor(ctx, round_id, rows, submitted.passed)
 

@@ -3,6 +3,7 @@
 from base64 import b64encode
 from dataclasses import dataclass, replace
 from hashlib import sha256
+from itertools import pairwise
 
 from suyton.adapters.documents.page_pictures import PageText, extract_page_texts, render_page_png
 
@@ -16,6 +17,12 @@ class PdfPreview:
     sha256: str
     pictures: tuple[str, ...] = ()
     """Page images as data URLs, for a paper that is not stored and so has no URL."""
+
+    @property
+    def left_out_pages(self) -> range:
+        """The numbers of the pages in the middle of a long upload, which are not shown."""
+        gaps = (range(one.number + 1, other.number) for one, other in pairwise(self.pages))
+        return next(filter(None, gaps), range(0))
 
 
 def build_paper_preview(pdf: bytes, url: str) -> PdfPreview:

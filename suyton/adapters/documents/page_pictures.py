@@ -25,8 +25,10 @@ PALETTE_SIZE = 32
 """Enough for text, a seal and a signature, at a third of the file size."""
 CROP_MARGIN_POINTS = 28
 PREVIEW_CACHE_SIZE = 64
-MAX_PAGES = 40
-"""Pages previewed per uploaded file. To see more, the user opens the file."""
+UPLOAD_PICTURE_PIXELS = 1190, 3570
+"""The width of an upload's picture, which is that of A4, and the height that makes a very long page narrower."""
+FIRST_PAGES, LAST_PAGES = 90, 10
+"""How many pages of a long upload are previewed. Signatures are usually on the last ones."""
 NEARLY_WHITE = 250
 """Grey levels above this (of 255) are invisible on paper."""
 
@@ -36,17 +38,18 @@ _PDFIUM_LOCK = threading.Lock()
 
 @dataclass(frozen=True)
 class PageText:
-    """The text of one page, with one line per paragraph, and the page's size in points."""
+    """The text of one page, with one line per paragraph, the page's size in points, and its number from 1."""
 
     text: str
     width: int
     height: int
+    number: int
 
 
 @lru_cache(PREVIEW_CACHE_SIZE)
-def extract_page_texts(pdf: bytes, most: int | None = None) -> tuple[PageText, ...]:
+def extract_page_texts(pdf: bytes) -> tuple[PageText, ...]:
     with _open_pdf(pdf) as document:
-        return tuple(_extract_page_text(_flatten_and_crop(document, number)) for number in range(len(document))[:most])
+        return tuple(_extract_page_text(_flatten_and_crop(document, at), at + 1) for at in range(len(document)))
 
 
 @lru_cache(PREVIEW_CACHE_SIZE)
@@ -56,9 +59,31 @@ def render_page_png(pdf: bytes, page: int) -> bytes | None:
         if not 1 <= page <= len(document):
             return None
         image: Image.Image = _flatten_and_crop(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
+    return encode_png(image, PALETTE_SIZE)
+
+
+def extract_upload_texts(pdf: bytes) -> list[PageText]:
+    """Extract the text of the first and the last pages of an upload."""
+    with _open_pdf(pdf) as document:
+        indexes = range(len(document))
+        shown = sorted({*indexes[:FIRST_PAGES], *indexes[-LAST_PAGES:]})
+        return [_extract_page_text(_flatten(document, at), at + 1) for at in shown]
+
+
+def render_upload_page(pdf: bytes, page: int) -> Image.Image | None:
+    """Render the whole of a page (counted from 1) at a fixed width, or return None if there is no such page."""
+    with _open_pdf(pdf) as document:
+        if not 1 <= page <= len(document):
+            return None
+        whole = _flatten(document, page - 1)
+        scale = min(most / side for most, side in zip(UPLOAD_PICTURE_PIXELS, whole.get_size(), strict=True))
+        image: Image.Image = whole.render(scale=scale).to_pil()
+    return image
+
+
+def encode_png(image: Image.Image, colours: int = 256) -> bytes:
     png = BytesIO()
-    quantized = image.convert("RGB").quantize(PALETTE_SIZE, method=Image.Quantize.FASTOCTREE)
-    quantized.save(png, "PNG")
+    image.convert("RGB").quantize(colours, method=Image.Quantize.FASTOCTREE).save(png, "PNG")
     return png.getvalue()
 
 
@@ -101,12 +126,17 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
             document.close()
 
 
-def _flatten_and_crop(document: Any, number: int) -> Any:
-    """Return the page with fields flattened, to show number, date and signatures, and cropped, to enlarge text."""
+def _flatten(document: Any, number: int) -> Any:
+    """Return the page with its fields flattened, so that it shows number, date and signatures."""
     if document.formenv:
         with closing(document[number]) as page:
             page.flatten()
-    with closing(document[number]) as page:
+    return document[number]
+
+
+def _flatten_and_crop(document: Any, number: int) -> Any:
+    """Return a page of our own without its margins, which enlarges the text."""
+    with closing(_flatten(document, number)) as page:
         bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
         left, bottom, right, top = page.get_mediabox()
         page.set_cropbox(
@@ -118,7 +148,7 @@ def _flatten_and_crop(document: Any, number: int) -> Any:
     return document[number]
 
 
-def _extract_page_text(page: Any) -> PageText:
+def _extract_page_text(page: Any, number: int) -> PageText:
     # A wrapped line ends with a space, so join it to the next.
     lines = page.get_textpage().get_text_range().replace("\r\n", "\n").replace(" \n", " ")
-    return PageText(lines.strip(), round(page.get_width()), round(page.get_height()))
+    return PageText(lines.strip(), round(page.get_width()), round(page.get_height()), number)

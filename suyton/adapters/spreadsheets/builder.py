@@ -57,7 +57,7 @@ class WorkbookBuilder:
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
         self._count_against_size_limits(1, displayed.text)
         text, number, fault = displayed.text, displayed.number, displayed.fault
-        sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.is_date)
+        sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.date_style)
 
     def check_size_in_advance(self, cells_per_row: Iterable[int]) -> None:
         """Refuse a file by a quick count of its filled cells, since reading them takes twenty times as long."""

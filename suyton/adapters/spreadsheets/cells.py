@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from enum import StrEnum
 
 WORD_TABLE_TITLE = re.compile(r"#(\d+)")
 """The title of a Word table, which has only a number."""
@@ -17,6 +18,17 @@ class FileUnusable(Exception):
         self.code = code
         self.facts: Mapping[str, str] = facts
         super().__init__(code)
+
+
+class DateStyle(StrEnum):
+    """How a sheet shows a date that it stores as such. The cell's text has the day first in every case."""
+
+    NO_DATE = ""
+    PLAIN = "plain"
+    """With the day first, the year first or the month's name."""
+    MONTH_FIRST = "month_first"
+    LOCAL = "local"
+    """In the order of the computer that opens the file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,8 +44,7 @@ class Cell:
     """A wording key under ``cell_fault`` if the cell has an error or an uncomputed formula."""
     is_struck: bool = False
     """Whether all of its text is struck through."""
-    is_date: bool = False
-    """Whether the file stores a date, which `text` then gives with the day first."""
+    date_style: DateStyle = DateStyle.NO_DATE
 
 
 Row = dict[int, Cell]
@@ -72,7 +83,7 @@ class DisplayedValue:
     text: str
     number: Decimal | None = None
     fault: str = ""
-    is_date: bool = False
+    date_style: DateStyle = DateStyle.NO_DATE
 
     @property
     def is_blank(self) -> bool:

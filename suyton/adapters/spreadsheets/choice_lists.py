@@ -10,10 +10,12 @@ from functools import cache, lru_cache
 from itertools import islice
 from typing import BinaryIO, assert_never
 
-from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
-from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading, strip_bullet
+from suyton.adapters.spreadsheets.date_columns import DateColumn, decide_shown_order
+from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading
 from suyton.adapters.spreadsheets.list_format import (
+    NO_NAME,
     REMARK,
     TAKE,
     Column,
@@ -30,9 +32,8 @@ from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tab
 from suyton.adapters.spreadsheets.unused_words import find_unused_words
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
-from suyton.domain.text.phrases import split_at_first_separator, trim
+from suyton.domain.text.phrases import split_at_first_separator, trim, trim_name
 from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get_value
-from suyton.domain.text.written_dates import DayOrder, append_day_order, decide_day_order
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""
@@ -61,11 +62,10 @@ def read_list_from_worksheets(
         guess_more_columns=list_format.guess_more_columns,
     )
     read = [table for table in tables if table.should_be_imported]
-    dates = [_collect_typed_dates(table, list_format.columns) for table in read]
-    order = decide_day_order(text for columns in dates for texts in columns.values() for text in texts)
+    dates = _build_date_columns(read, list_format.columns, mapping)
     extra = EXTRA_ENTRIES_OF_LONG_LIST if list_format.is_long else EXTRA_ENTRIES
     most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
-    readers = (_TableReader(builder, list_format, one, own, order, most) for one, own in zip(read, dates, strict=True))
+    readers = (_TableReader(builder, list_format, one, own, most) for one, own in zip(read, dates, strict=True))
     entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
@@ -74,15 +74,22 @@ def read_list_from_worksheets(
     )
 
 
-def _collect_typed_dates(table: Table, columns: Iterable[Column]) -> dict[int, list[str]]:
-    """Collect the texts of each column of dates, except the dates that the file stores as such."""
+def _build_date_columns(
+    tables: Sequence[Table], columns: Iterable[Column], mapping: ListMapping
+) -> list[dict[int, DateColumn]]:
+    """Build each table's columns of dates. One whose own dates do not tell their order follows the others."""
     fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
-    rows = [row.cells for row in table.rows if table.should_import_row(row)]
-    return {
-        column: [row[column].text.strip() for row in rows if column in row and not row[column].is_date]
-        for column, name in table.columns.items()
-        if name in fields
-    }
+
+    def collect_cells(table: Table) -> dict[int, list[Cell]]:
+        rows = [row.cells for row in table.rows if table.should_import_row(row)]
+        return {c: [row[c] for row in rows if c in row] for c, name in table.columns.items() if name in fields}
+
+    cells = list(map(collect_cells, tables))
+    order = decide_shown_order(cell for own in cells for column in own.values() for cell in column)
+    return [
+        {c: DateColumn(" ".join(table.header.texts.get(c, ())), own[c], order, mapping.answers) for c in own}
+        for table, own in zip(tables, cells, strict=True)
+    ]
 
 
 class _RepeatedValues:
@@ -110,18 +117,17 @@ class _TableReader:
         builder: "_EntryBuilder",
         list_format: ListFormat,
         table: Table,
-        typed_dates: Mapping[int, Sequence[str]],
-        order_of_file: DayOrder | None,
+        dates: Mapping[int, DateColumn],
         most_entries: int,
     ) -> None:
         self._most_entries = most_entries
         self._builder, self._format, self._table = builder, list_format, table
         self._columns = {column.id: column for column in list_format.columns}
         self._name = list_format.name_column.id
+        self._name_heading = list_format.name_column.heading
         self._mapped = set(table.columns.values())
         self._lacking = {name: one.heading for name, one in self._columns.items() if name not in self._mapped}
-        orders = {column: decide_day_order(texts) for column, texts in typed_dates.items()}
-        self._orders = {c: order_of_file or DayOrder.DAY_FIRST if own is None else own for c, own in orders.items()}
+        self._dates = dates
         repeated = next((one for one in list_format.columns if one.clues.split), None)
         self._splitter = (
             list_format.build_splitter(table)
@@ -136,6 +142,7 @@ class _TableReader:
 
     def read_rows(self) -> Iterator[ListEntry]:
         above: dict[str, str] = {}
+        carried: set[str] = set()
         for row in self._table.rows:
             if row.reason in {*HEADING_REASONS, "note"} and not self._table.should_import_row(row):
                 above = above if row.reason == "heading" else {}
@@ -146,14 +153,34 @@ class _TableReader:
             has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
             continues = above and has_own_part and not own[self._name] and not is_numbered  # the name is written once
             texts = above | {name: text for name, text in own.items() if text} if continues else self._inherit(row, own)
-            above = texts
-            if self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry)):
-                remark = self._find_doubtful_remark(row, cells, parts)
-                if not remark or self._builder.ask_about_remark(remark, empty_entry):
-                    dropped_before = len(self._builder.dropped)
-                    entries = list(islice(self._build_entries(row, texts, parts, empty_entry), self._most_entries + 1))
-                    self._note_unused_words(row, cells, [*entries, *self._builder.dropped[dropped_before:]])
-                    yield from entries
+            above, carried = texts, self._list_carried_fields(row) & (carried if continues else self._columns.keys())
+            if not (self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry))):
+                continue
+            if continues and not self._builder.ask_about_missing_name(self._name_heading, empty_entry):
+                continue
+            self._ask_about_dates(row, empty_entry)
+            remark = self._find_doubtful_remark(row, cells, parts)
+            for part in parts:
+                part.guessed |= carried
+                part.doubts = [*filter(None, [remark]), *part.doubts]
+            dropped_before = len(self._builder.dropped)
+            entries = list(islice(self._build_entries(row, texts, parts, empty_entry), self._most_entries + 1))
+            self._note_unused_words(row, cells, [*entries, *self._builder.dropped[dropped_before:]])
+            yield from entries
+
+    def _list_carried_fields(self, row: SheetRow) -> set[str]:
+        """List the fields whose value comes from the row above, with those that are derived from them."""
+        fields = {self._table.columns[column] for column in row.carried}.difference(self._split_fields)
+        derived = (name for name, one in self._columns.items() if one.derived_from in fields) if fields else ()
+        return fields.union(name for name in derived if name not in self._mapped)
+
+    def _ask_about_dates(self, row: SheetRow, entry: ListEntry) -> None:
+        for number, dates in self._dates.items():
+            if dates.question and number in row.cells and dates.depends_on_order(row.cells[number]):
+                self._builder.ask_about_list(dates.question, entry)
+                if not dates.question.answer:
+                    error = CellError(self._locate(number, row), "cell_fault.day_order", {"given": dates.question.text})
+                    entry.faults.append(error)
 
     def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[ListEntry]) -> None:
         if not (self._format.list_implied_texts and all(entry.values for entry in entries)):
@@ -185,8 +212,8 @@ class _TableReader:
             text = normalize_text_keeping_lines(cell.text)
             if number in table.columns and cell.fault:
                 faults.append(CellError(self._locate(number, row), f"cell_fault.{cell.fault}", {"given": text}))
-            elif number in self._orders and not cell.is_date:
-                cells[number] = append_day_order(text, self._orders[number])
+            elif number in self._dates:
+                cells[number] = self._dates[number].read(cell, text)
             elif number in table.columns or number not in table.hidden_columns:
                 cells[number] = text
         # Errors about a column that the table lacks point at the row's name.
@@ -209,12 +236,13 @@ class _TableReader:
                 continue
             if column.clues.date_field in texts and text[0].isdigit() and len(text) > 1:
                 texts[column.clues.date_field] = texts[column.clues.date_field] or text
+            if column.has_names or name == self._name:
+                text = trim_name(text)
             if column.choices:
                 text = self._read_tick(name, number, text)
             if text and not (column.choices and texts[name]):
                 separator = " " if name == self._name else "/" if column.has_dates else ", "
                 texts[name] += separator + text if texts[name] else text
-        texts[self._name] = strip_bullet(texts[self._name])
         return texts
 
     def _convert_tick(self, field_id: str, column: int, text: str) -> str:
@@ -245,7 +273,14 @@ class _TableReader:
     ) -> Iterator[ListEntry]:
         for part in parts:
             places = {name: self._locate(column, row) for name, column in part.columns.items()}
-            placed = replace(empty_entry, places={**empty_entry.places, **places})
+            placed = replace(
+                empty_entry,
+                places={**empty_entry.places, **places},
+                faults=[*empty_entry.faults],
+                questions=[*empty_entry.questions],
+            )
+            if not self._builder.ask_about_doubts(part.doubts, placed):
+                continue
             for one in self._format.expand(texts | part.texts):
                 yield from self._builder.build_entry_per_name(one, part.guessed | self._doubtful_fields, placed)
 
@@ -354,15 +389,29 @@ class _EntryBuilder:
         said = {one: text for one, text in own.items() if text != alone.get(one)}
         return kept | said | {self._name: name}, guessed - said.keys()
 
-    def ask_about_remark(self, remark: str, entry: ListEntry) -> bool:
-        """Add the question about a remark to a row's entry; return False if its answer leaves the row out."""
-        answer = given if (given := self._mapping.answers.get(REMARK, {}).get(remark, "")) in {TAKE, IGNORED} else ""
-        entry.questions.append(self._count_row(Question(REMARK, remark, "", answer)))
-        if not answer:
-            entry.faults.append(entry.build_cell_error(self._name, "cell_fault.doubtful_remark", given=remark))
-        elif answer == IGNORED:
+    def ask_about_list(self, question: Question, entry: ListEntry) -> bool:
+        """Add one of the `LIST_QUESTIONS` to an entry; return False if its answer leaves the entry out."""
+        entry.questions.append(self._count_row(question))
+        if question.answer == IGNORED:
             self.dropped.append(entry)
-        return answer != IGNORED
+        return question.answer != IGNORED
+
+    def ask_about_missing_name(self, heading: str, entry: ListEntry) -> bool:
+        """Guess that a row without a name belongs to the name above; return False if the user leaves it out."""
+        answer = self._mapping.answers.get(NO_NAME, {}).get(heading, "")
+        return self.ask_about_list(Question.about_list(NO_NAME, heading, answer, guess=TAKE), entry)
+
+    def ask_about_doubts(self, doubts: Iterable[str], entry: ListEntry) -> bool:
+        """Ask about each text that puts an entry in doubt; return False if an answer leaves the entry out."""
+        answers = self._mapping.answers.get(REMARK, {})
+        texts = dict.fromkeys(" ".join(normalize_typed_text(text).split()) for text in doubts)
+        questions = [Question.about_list(REMARK, text, answers.get(text, "")) for text in texts]
+        for question in sorted(questions, key=lambda one: one.answer != IGNORED):
+            if not self.ask_about_list(question, entry):
+                return False
+            if not question.answer:
+                entry.faults.append(entry.build_cell_error(self._name, self._format.doubt_error, given=question.text))
+        return True
 
     def _count_row(self, question: Question) -> Question:
         known = self.questions.setdefault((question.field, question.text), question)

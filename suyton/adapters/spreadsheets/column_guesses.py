@@ -4,22 +4,26 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from suyton.adapters.spreadsheets.headings import (
+    Clues,
     Header,
     Heading,
     get_name_heading,
     is_row_number_heading,
     normalize_heading_text,
     rank_heading,
-    strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK
-from suyton.domain.text.phrases import find_all
+from suyton.domain.text.phrases import find_all, trim_name
 from suyton.domain.text.written_dates import is_date_or_year
 
-TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có|đề nghị)[)\].]?", re.IGNORECASE)
+TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có)[)\].]?", re.IGNORECASE)
 """A tick under a heading that is a value."""
 NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
 _PAST = "đã (được|đạt|nhận|khen)|năm trước|các năm|gần nhất|quá trình|liền kề"
+
+
+def is_tick(clues: Clues, text: str) -> bool:
+    return bool(TICK.fullmatch(text)) or trim_name(text).casefold() in clues.tick_words
 
 
 def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[str], cell_text: str) -> str:
@@ -31,7 +35,7 @@ def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[st
     both = " ".join(column_headings[-2:])  # such as “Bằng khen” above “Thủ tướng”
     is_split = heading.is_typical_cell_text(both) or heading.is_typical_cell_text(column_headings[-2:][0])
     value = both if is_split else column_headings[-1]
-    if TICK.fullmatch(cell_text):
+    if is_tick(heading.clues, cell_text):
         return value
     if heading.clues.date_field:
         return value if is_date_or_year(cell_text) else cell_text
@@ -73,7 +77,9 @@ def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[
     """Return whether a column has a value of the field as its heading, and ticks as its cells."""
     if any(map(is_row_number_heading, texts)):  # “TT” is also short for “tập thể”
         return False
-    ticks = sum(bool(TICK.fullmatch(cell) or NO_TICK.fullmatch(cell) or is_date_or_year(cell)) for cell in cells)
+    ticks = sum(
+        bool(is_tick(heading.clues, cell) or NO_TICK.fullmatch(cell) or is_date_or_year(cell)) for cell in cells
+    )
     names = (*texts[-2:], " ".join(texts[-2:]))
     # One tick is enough for an award, whose other marks are then asked about.
     is_marked = ticks > 0 if heading.clues.split else 2 * ticks > len(cells)
@@ -112,7 +118,7 @@ def _move_name_to_people_column(
         return
     for column in sorted(samples.keys() - fields.keys()):
         words = normalize_heading_text(" ".join(header.texts.get(column, ())))
-        if 2 * sum(bool(outranks(words, cell)) for cell in samples[column]) > len(samples[column]):
+        if 2 * sum(bool(outranks(words, trim_name(cell))) for cell in samples[column]) > len(samples[column]):
             fields.update({named[0]: others[0], column: name.id})
             return
 
@@ -141,7 +147,7 @@ def _guess_column_from_cell_values(
         else:
             is_free = not words or heading.has_choices or heading.id == name
         if is_free and not (heading.clues.skips_earlier_years and find_all(_PAST, words)):
-            shares[column] = sum(heading.is_typical_cell_text(strip_bullet(c)) for c in cells) / len(cells)
+            shares[column] = sum(heading.is_typical_cell_text(trim_name(c)) for c in cells) / len(cells)
     # Of equal columns, the name is the first; a proposed award follows those of earlier years.
     order = sorted(shares, reverse=heading.id != name)
     best = max(order, key=shares.__getitem__, default=0)

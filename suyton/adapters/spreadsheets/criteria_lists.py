@@ -2,7 +2,7 @@
 
 A part becomes a group. A criterion is replaced by its sub-rows if their points add up to its own;
 otherwise they only explain how it is scored. Rows that share a merged cell of points form one criterion.
-Negative points mark a deduction.
+Sub-rows that are grades, such as “tốt” and “khá”, are alternatives and never add up. A sign marks a bonus or a deduction.
 """
 
 import re
@@ -15,11 +15,18 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.criteria_phrases import (
+    are_alternative_grades,
+    list_announced_kinds,
+    read_points_in_name,
+    read_signed_points,
+)
 from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.names import fold_for_search, normalize_typed_text
 from suyton.domain.round.score_table import CriterionKind
+from suyton.domain.text.written_points import parse_points
 
 
 @dataclass(frozen=True)
@@ -54,6 +61,7 @@ class CriteriaList:
 
     rows: tuple[TypedCriterion, ...] = ()
     passed: tuple[SkippedRow, ...] = ()
+    bonus_maximum: Decimal = Decimal(0)
 
 
 _NAMES = ("Nội dung", "Tiêu chí", "Tên tiêu chí", "Nội dung thi đua", "Nội dung tiêu chí",
@@ -126,20 +134,24 @@ class _Line:
     """The fields for which it has a cell of its own."""
     level: int
     points: Decimal
-    """Negative for a deduction that is written with a minus sign."""
+    """0 if it has none, or they are not understood."""
+    signed_kind: str
+    """The kind that a plus or minus before its points gives, or ""."""
     points_place: str
     """The merged cell that holds its points, or else the row's own place."""
     is_bulleted: bool
 
     def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
-        """Return the criterion with its kind, and a deduction's maximum without the minus sign."""
-        kind = self.typed.kind if "kind" in self.filled else ""
-        if self.points < 0 and (not kind or _guess_criterion_kind(kind) == CriterionKind.DEDUCTION):
-            return replace(self.typed, kind=CriterionKind.DEDUCTION.value, maximum=_MINUS.sub("", self.typed.maximum))
-        return replace(self.typed, kind=kind or default_kind)
+        """Return the criterion with its kind. Points whose sign contradicts a stated kind keep that sign."""
+        stated = self.typed.kind if "kind" in self.filled else ""
+        if stated and self.signed_kind and list_announced_kinds(stated, is_part=True) != [self.signed_kind]:
+            sign = "-" if self.signed_kind == CriterionKind.DEDUCTION else ""
+            return replace(self.typed, maximum=sign + self.typed.maximum)
+        return replace(self.typed, kind=self.signed_kind or stated or default_kind)
 
     def to_skipped_row(self, why: str) -> SkippedRow:
-        return SkippedRow(self.place, f"{self.typed.name} {self.typed.maximum}".strip(), why)
+        sign = {CriterionKind.BONUS.value: "+", CriterionKind.DEDUCTION.value: "-"}.get(self.signed_kind, "")
+        return SkippedRow(self.place, f"{self.typed.name} {sign}{self.typed.maximum}".strip(), why)
 
 
 def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaList:
@@ -159,10 +171,21 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaLi
     )
     found += joined
     found += (skipped for table in tables for skipped in _list_skipped_rows_and_columns(table))
-    return CriteriaList(
-        tuple(item for item in found if isinstance(item, TypedCriterion)),
-        tuple(item for item in found if isinstance(item, SkippedRow)),
+    rows = tuple(item for item in found if isinstance(item, TypedCriterion))
+    passed = tuple(item for item in found if isinstance(item, SkippedRow))
+    return CriteriaList(rows, passed, _find_bonus_maximum(lines, rows))
+
+
+def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) -> Decimal:
+    """Return the points of the part that lists the bonuses, or else the sum of all bonuses."""
+    bonuses = (row for row in rows if CriterionKind.BONUS in list_announced_kinds(row.kind, is_part=True))
+    total = sum((parse_points(row.maximum) or 0 for row in bonuses), Decimal(0))
+    limit = sum(
+        line.points or read_points_in_name(line.typed.name)
+        for line, _ in _group_rows_under_top_level(lines)
+        if list_announced_kinds(line.typed.name, is_part=True) == [CriterionKind.BONUS]
     )
+    return min(total, Decimal(limit or total))
 
 
 def _has_needed_columns(table: Table) -> bool:
@@ -211,8 +234,6 @@ def _map_fields_to_first_column(table: Table) -> dict[str, int]:
 
 
 _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
-_UNIT = re.compile(r" ?(điểm|đ|points?)$", re.IGNORECASE)
-_MINUS = re.compile(r"^[-–—−] ?")
 _BULLETS = tuple("-–+*•")
 
 
@@ -227,14 +248,16 @@ def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int])
         typed = replace(typed, code=both[1], name=both[2])
     code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
     code = code if "group" in columns else code.strip(".)-+*– ")
-    maximum = _UNIT.sub("", typed.maximum)
-    digits = _MINUS.sub("-", maximum).replace(",", ".")
+    signed = read_signed_points(typed.maximum)
+    points, signed_kind = signed or (Decimal(0), "")
+    maximum = f"{points.normalize():f}".replace(".", ",") if signed else typed.maximum
     return _Line(
         replace(typed, code=code, maximum=maximum),
         place,
         cells.keys(),
         next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
-        Decimal(digits if re.fullmatch(r"-?\d+(\.\d+)?", digits) else 0),
+        points,
+        signed_kind,
         cells["maximum"].place if has_merged_points else place,
         typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
     )
@@ -253,7 +276,9 @@ def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], 
             evidence = evidence or line.typed.evidence
             if line.is_bulleted and not first.is_bulleted:
                 typed = TypedCriterion(name=line.typed.name)
-                guidance.append(replace(line, typed=typed, filled=(), level=len(_LEVELS), points=Decimal(0)))
+                guidance.append(
+                    replace(line, typed=typed, filled=(), level=len(_LEVELS), points=Decimal(0), signed_kind="")
+                )
             elif line.typed.name not in {"", names[-1]}:  # a merged name repeats in each of its rows
                 names.append(line.typed.name)
                 joined.append(SkippedRow(line.place, line.typed.name, "shared_points"))
@@ -268,44 +293,63 @@ def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriter
         yield line.to_criterion() if line.typed.code or line.typed.maximum else line.to_skipped_row("detail")
 
 
-_KINDS = {
-    CriterionKind.BONUS: "diem (thuong|cong|khuyen khich)|(thuong|cong) diem|bonus",
-    CriterionKind.DEDUCTION: "diem (tru|phat)|tru diem|deductions?",
-}
-_BEFORE_KIND = r"((phan|muc|nhom|cac|noi dung|tieu chi)( [ivx\d]+)?\W+)*"
-
-
-def _guess_criterion_kind(name: str) -> str:
-    """Return the kind that a name such as “Phần điểm thưởng” announces, or ""."""
-    words = fold_for_search(name)
-    fit = (kind for kind, start in _KINDS.items() if re.match(rf"{_BEFORE_KIND}({start})\b", words))
-    return next((kind.value for kind in fit), "")
-
-
 def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
     """Flatten the lines under ``parent`` into criteria and skipped rows."""
     for position, (line, children) in enumerate(_group_rows_under_top_level(lines), start=1):
-        typed = line.to_criterion(_guess_criterion_kind(line.typed.name) or parent.kind)
+        is_part = line.level < _PART_LEVELS
+        kinds = list_announced_kinds(line.typed.name, is_part=is_part or any(child.points for child in children))
+        typed = line.to_criterion(kinds[0] if len(kinds) == 1 else parent.kind)
         own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
         typed = replace(
             typed, code=".".join(filter(None, (parent.code, own_code or str(position)))), group=parent.group
         )
-        # Negative points under an ordinary line with points of its own are no share of those.
-        counts_deductions = typed.kind == CriterionKind.DEDUCTION or not line.points
-        shares = {child.place: abs(child.points) for child in children if child.points > 0 or counts_deductions}
-        points = sum(shares.get(child.place, 0) for child, _ in _group_rows_under_top_level(children))
-        adds_up = abs(line.points) in {0, points}
-        if line.level < _PART_LEVELS and any(shares.values()):
-            if points and not adds_up:
-                yield line.to_skipped_row("part_points")
-            yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
-        elif points and adds_up:
-            yield from _flatten_nested_criteria(children, typed)
-        elif typed.maximum or "code" in line.filled:
-            yield typed
-            yield from (child.to_skipped_row("detail") for child in children)
-        else:
-            yield from (detail.to_skipped_row("detail") for detail in (line, *children))
+        if len(kinds) > 1:
+            yield line.to_skipped_row("both_kinds")
+        yield from _flatten_line(line, typed, children)
+
+
+def _flatten_line(
+    line: _Line, typed: TypedCriterion, children: Sequence[_Line]
+) -> Iterator[TypedCriterion | SkippedRow]:
+    """Yield a line as one criterion with its guidance, or else the criteria under it."""
+    # A bonus or a deduction under an ordinary line with points of its own is no share of those.
+    shares = [child for child in children if not line.points or child.signed_kind in {"", typed.kind}]
+    direct = [child for child, _ in _group_rows_under_top_level(children) if child in shares]
+    points = sum(child.points for child in direct)
+    adds_up = line.points in {0, points}
+    has_points = any(child.points or re.search(r"\d", child.typed.maximum) for child in shares)
+    if points and typed.kind != CriterionKind.DEDUCTION and _are_grades(direct):
+        best = max(direct, key=lambda child: child.points)
+        yield replace(typed, maximum=typed.maximum or best.typed.maximum)
+        yield from (child.to_skipped_row("grade") for child in children)
+    elif line.level < _PART_LEVELS and has_points:
+        if points and not adds_up:
+            yield line.to_skipped_row("part_points")
+        yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
+    elif (points and adds_up) or (has_points and typed.kind != CriterionKind.POINTS and not line.signed_kind):
+        if _may_be_grades(direct) and typed.kind == CriterionKind.POINTS:
+            yield line.to_skipped_row("divided")
+        yield from _flatten_nested_criteria(children, typed)
+    elif typed.maximum or "code" in line.filled:
+        bonuses = [child for child in children if child.signed_kind == CriterionKind.BONUS != typed.kind]
+        yield typed
+        yield from _flatten_nested_criteria(bonuses, typed)
+        yield from (child.to_skipped_row("detail") for child in children if child not in bonuses)
+    else:
+        yield from (detail.to_skipped_row("detail") for detail in (line, *children))
+
+
+def _may_be_grades(lines: Sequence[_Line]) -> bool:
+    """Return whether lines without a number of their own have falling or rising points, as grades have."""
+    points = [line.points for line in lines]
+    is_graded = len(set(points)) == len(points) > 1 and sorted(points) in (points, points[::-1])
+    return is_graded and not any(line.typed.code[-1:].isdigit() for line in lines)
+
+
+def _are_grades(lines: Sequence[_Line]) -> bool:
+    return len({line.points for line in lines}) == len(lines) and are_alternative_grades(
+        [one.typed.name for one in lines]
+    )
 
 
 def _group_rows_under_top_level(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:

@@ -7,9 +7,11 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from functools import lru_cache
 
-from suyton.adapters.spreadsheets.cells import DisplayedValue
+from suyton.adapters.spreadsheets.cells import DateStyle, DisplayedValue
 
 GENERAL = "General"
+LOCAL_DATE = "[local]d/m/y"
+"""Stands for Excel's default format of dates, which follows the computer's settings."""
 _FORMAT_LENGTH = 255
 """Excel's own limit on a number format."""
 _LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[(?![hms]+\])[^\]]*\]')
@@ -30,7 +32,8 @@ def format_as_displayed(value: object, number_format: str = GENERAL) -> Displaye
         symbol = _DECISION_SYMBOL.fullmatch(number_format[:_FORMAT_LENGTH])
         return replace(shown, text=shown.text + symbol[1]) if symbol else shown
     if isinstance(value, date | time):
-        return DisplayedValue(_format_date(value, _extract_number_format_codes(number_format)), is_date=True)
+        text = _format_date(value, _extract_number_format_codes(number_format))
+        return DisplayedValue(text, date_style=_read_date_style(number_format))
     return DisplayedValue("" if value is None else str(value))
 
 
@@ -71,6 +74,13 @@ def _format_number(value: float, codes: str) -> DisplayedValue:
 def _format_decimal(number: Decimal) -> str:
     """Format with a decimal comma, and without an exponent or trailing zeros."""
     return f"{number.normalize():f}".replace(".", ",")
+
+
+def _read_date_style(number_format: str) -> DateStyle:
+    if number_format in {GENERAL, LOCAL_DATE}:
+        return DateStyle.LOCAL
+    is_month_first = re.match(r"\W*mm?\W*d", _extract_number_format_codes(number_format))
+    return DateStyle.MONTH_FIRST if is_month_first else DateStyle.PLAIN
 
 
 def _format_date(value: date | time, codes: str) -> str:

@@ -43,6 +43,8 @@ class Clues:
     """Whether all columns under its heading belong to it, as day, month and year do to a date of birth."""
     skips_earlier_years: bool = False
     """Whether columns about earlier years are left unread."""
+    tick_words: tuple[str, ...] = ()
+    """Words that count as a tick under a heading that is a value."""
     date_field: str = ""
     """If a date counts as a tick, as a date of birth under “Nam” or “Nữ” does: the field that gets the date."""
     outranks_fallbacks: Callable[[str, str], object] | None = None
@@ -80,6 +82,8 @@ class Header:
     doubtful: frozenset[int] = frozenset()
     """Those columns whose heading has no accents, and is known only if they are added."""
     hidden: frozenset[int] = frozenset()
+    is_template: bool = False
+    """Whether the table is our own template."""
 
     @property
     def recognized_heading_count(self) -> int:
@@ -92,11 +96,6 @@ class Header:
 def normalize_heading_text(text: str) -> str:
     """Reduce a text to lowercase words, dropping what stands in brackets."""
     return normalize_phrase(re.sub(r"\(.*?\)", " ", text[:MAX_HEADING_LENGTH]))
-
-
-def strip_bullet(text: str) -> str:
-    """Remove a number or a bullet from the beginning of a name."""
-    return re.sub(r"^(\d{1,3}[.)/]|[a-zđ][.)]|[-–+•]) ", "", text)
 
 
 def is_row_number_heading(text: str) -> bool:
@@ -177,7 +176,8 @@ class HeaderReader:
         by_id = {column: cell.text for column, cell in cells.items() if cell.text in ids}
         if self._name.id in by_id.values():  # our template: hidden ids above the headings
             shown = {column: name for column, name in by_id.items() if column not in self._hidden_columns}
-            return Header(first_row, first_row + 1, self._read_headings_by_column(first_row + 1, first_row + 1), shown)
+            texts = self._read_headings_by_column(first_row + 1, first_row + 1)
+            return Header(first_row, first_row + 1, texts, shown, is_template=True)
         last = self._find_last_row(first_row)
         texts = self._read_headings_by_column(first_row, last)
         return self.build_header(first_row, last, texts)

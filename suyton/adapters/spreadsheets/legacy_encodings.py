@@ -8,6 +8,8 @@ from functools import lru_cache
 
 from suyton.adapters.spreadsheets.cells import Row
 
+_SAMPLE_BYTES = 50_000
+
 _TCVN3 = str.maketrans(
     "µ¸¶·¹¨»¾¼½Æ©ÇÊÈÉË®ÌÐÎÏÑªÒÕÓÔÖ×ÝØÜÞßãáâä«åèæçé¬êíëìîïóñòô\xadõøö÷ùúýûüþ¡¢§£¤¥¦",
     "àáảãạăằắẳẵặâầấẩẫậđèéẻẽẹêềếểễệìíỉĩịòóỏõọôồốổỗộơờớởỡợùúủũụưừứửữựỳýỷỹỵĂÂĐÊÔƠƯ",
@@ -76,6 +78,20 @@ def guess_legacy_font(text: str) -> str:
 def decode_guessed_legacy_font(text: str) -> str:
     """Decode a text that has lost the name of its legacy font."""
     return decode_legacy_font(text, guess_legacy_font(text))
+
+
+def decode_text_file(content: bytes) -> str:
+    """Decode UTF-16 with a BOM, UTF-8, the Vietnamese Windows code page, or a legacy font's bytes."""
+    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return content.decode("utf-16", "replace")
+    try:
+        return content.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        sample = content[:_SAMPLE_BYTES]
+    as_windows = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
+    if count_valid_accented_syllables(decode_guessed_legacy_font(sample.decode("latin-1"))) > as_windows:
+        return content.decode("cp1252", "replace")  # `decode_guessed_legacy_font` converts it
+    return content.decode("cp1258", "replace")
 
 
 def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:

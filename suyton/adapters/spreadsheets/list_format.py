@@ -4,7 +4,7 @@ import dataclasses
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Protocol
+from typing import Protocol, Self
 
 from suyton.adapters.spreadsheets.headings import Clues, list_column_keys
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
@@ -14,8 +14,14 @@ from suyton.domain.names import fold_for_search
 from suyton.domain.text.readings import Empty, Read, Reading, read_as_guess
 from suyton.domain.text.short_forms import canonicalize_award_name, index_name_variants
 
-REMARK, TAKE = "remark", "take"
-"""The field of a question about a row's remark, and the answer that takes the row anyway."""
+REMARK, NO_NAME, DAY_ORDER = "remark", "no_name", "day_order"
+TAKE, DAY_FIRST, MONTH_FIRST, EACH_DATE = "take", "day_first", "month_first", "each_date"
+LIST_QUESTIONS = {
+    REMARK: (TAKE, IGNORED),  # a remark, heading or title puts an entry in doubt
+    NO_NAME: (TAKE, IGNORED),  # a row without a name may belong to the name above it
+    DAY_ORDER: (DAY_FIRST, MONTH_FIRST, EACH_DATE),
+}
+"""The answers to each question that is about how to read the list, and not about a value."""
 
 RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
@@ -50,6 +56,8 @@ class Column:
     """The field from which `refine` may fill this one; errors then point at that cell."""
     keeps_other_texts: bool = False
     """Whether the user may keep a text that is no choice as the value."""
+    has_names: bool = False
+    """Whether its cells lose the bullets and punctuation around them, as the row's name always does."""
     has_dates: bool = False
     """Whether the order of day and month is decided for the whole column."""
     lists_values: bool = False
@@ -119,6 +127,8 @@ class RowPart:
     """The column that each text comes from."""
     guessed: set[str] = field(default_factory=set)
     """The fields whose text only probably belongs to this entry."""
+    doubts: Sequence[str] = ()
+    """The texts about which the user must say whether the entry is imported."""
 
 
 class RowSplitter(Protocol):
@@ -159,6 +169,8 @@ class ListFormat:
     guess_more_columns: ColumnGuesser | None = None
     labels: Mapping[str, Clues] = field(default_factory=dict)
     """The fields that only titles and group rows give. `refine` must remove them."""
+    doubt_error: str = "cell_fault.doubtful_remark"
+    """The wording key of the error for a text that puts an entry in doubt."""
     recipient_kind: str = "individual"
     """What all rows name, if there is no column for that."""
 
@@ -183,6 +195,13 @@ class Question:
     """The labels of the possible answers by value, if they are not the column's choices."""
     label: str = ""
     """What is asked, if `field` is no column."""
+    facts: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    """What the labels of the answers need, if it is one of the `LIST_QUESTIONS`."""
+
+    @classmethod
+    def about_list(cls, field_id: str, text: str, answer: str, guess: str = "", **facts: str) -> Self:
+        """Build one of the `LIST_QUESTIONS`. An answer that it does not offer leaves it open."""
+        return cls(field_id, text, guess, answer if answer in LIST_QUESTIONS[field_id] else "", facts=facts)
 
     @property
     def value(self) -> str:

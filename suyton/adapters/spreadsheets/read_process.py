@@ -15,7 +15,7 @@ from typing import Any
 
 from suyton.adapters.sandbox import apply_resource_limits
 from suyton.adapters.spreadsheets.builder import format_cell_reference
-from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.cells import Cell, DateStyle, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 from suyton.adapters.spreadsheets.limits import get_read_limits
 
@@ -71,7 +71,7 @@ def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
     """Yield the worksheet without its cells, then the cells in portions."""
     yield vars(page) | {"rows": {}} | {name: sorted(getattr(page, name)) for name in _HIDDEN_PARTS}
     cells = (
-        (row, column, cell.text, cell.number, cell.fault, cell.is_struck, cell.is_date)
+        (row, column, cell.text, cell.number, cell.fault, cell.is_struck, cell.date_style)
         for row, filled in page.rows.items()
         for column, cell in filled.items()
     )
@@ -80,9 +80,9 @@ def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
 
 
 def _add_cells_from_json(rows: dict[int, Row], title: str, cells: list[Any]) -> None:
-    for row, column, text, digits, fault, is_struck, is_date in cells:
+    for row, column, text, digits, fault, is_struck, date_style in cells:
         number = None if digits is None else Decimal(digits)
-        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck, is_date)
+        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck, DateStyle(date_style))
         rows.setdefault(row, {})[column] = cell
 
 

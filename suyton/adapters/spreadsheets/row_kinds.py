@@ -7,10 +7,11 @@ from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
-from suyton.domain.text.phrases import find_all, match_start, normalize_phrase
+from suyton.domain.text.phrases import find_all, match_start, normalize_phrase, trim_name
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 """The reasons for skipping a row that belongs to a list's frame."""
+MAX_NOTE_CELLS = 10
 
 _TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
 _COUNT_LINE = re.compile(
@@ -58,9 +59,14 @@ class Group:
 
     level: str
     """The style of its number, or "" if it has none."""
+    texts: tuple[str, ...]
     values: Mapping[str, str]
     is_title: bool = False
     """Whether it is worded as the title of a whole list."""
+
+
+Labels = tuple[tuple[str, ...], ...]
+"""The texts that stand over a row: those of the titles, of each open group row, and of the last note between rows."""
 
 
 class OpenGroups:
@@ -72,22 +78,34 @@ class OpenGroups:
         self._groups: list[Group] = []
         self._earlier_titles: dict[str, str] = {}
         self._earlier_group_count = 0
+        self._title_texts: tuple[str, ...] = ()
+        self._earlier_text_count = 0
+        self._note: tuple[str, ...] = ()
         self.values: Mapping[str, str] = {}
+        self.labels: Labels = ()
 
     def start_next_table(self) -> None:
         """Go on to the next table of a Word file. What was said so far holds until a title says otherwise."""
         self._earlier_titles, self._titles = self._earlier_titles | self._titles, {}
-        self._earlier_group_count = len(self._groups)
+        self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
+        self._note = ()
 
-    def add_title(self, values: Mapping[str, str], *, begins_list: bool = False) -> None:
+    def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_list: bool = False) -> None:
         """Add what the sheet's name or a row above the headings says."""
         if begins_list and self._main_fields & values.keys() & self.values.keys():
             self._earlier_titles = {
                 name: text for name, text in self._earlier_titles.items() if name in self._main_fields
             }
             del self._groups[: self._earlier_group_count]
-            self._earlier_group_count = 0
+            self._title_texts = self._title_texts[self._earlier_text_count :]
+            self._earlier_group_count = self._earlier_text_count = 0
         self._titles |= values
+        self._title_texts += tuple(texts)
+        self._collect_values()
+
+    def add_note(self, texts: Sequence[str], *, follows_note: bool) -> None:
+        """Add a row that is neither data nor a known group row. It may yet be a label for the rows below."""
+        self._note = (*(self._note if follows_note else ()), *texts)[-MAX_NOTE_CELLS:]
         self._collect_values()
 
     def enter_row_group(self, group: Group) -> None:
@@ -95,9 +113,11 @@ class OpenGroups:
         ended = next((at for at, other in enumerate(self._groups) if self._are_alike(group, other)), len(self._groups))
         self._groups[ended:] = [group]
         self._earlier_group_count = min(self._earlier_group_count, ended)
+        self._note = self._note if group.level else ()
         if group.is_title and self._main_fields & group.values.keys() & self._titles.keys():
             # Another list begins, to which the first one's decision does not apply.
             self._titles = {name: text for name, text in self._titles.items() if name in self._main_fields}
+            self._title_texts = ()
         self._collect_values()
 
     def _are_alike(self, group: Group, other: Group) -> bool:
@@ -110,6 +130,7 @@ class OpenGroups:
         groups, count = [group.values for group in self._groups], self._earlier_group_count
         sources = self._earlier_titles, *groups[:count], self._titles, *groups[count:]
         self.values = {name: text for values in sources for name, text in values.items()}
+        self.labels = self._title_texts, *(group.texts for group in self._groups), self._note
 
 
 def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
@@ -129,8 +150,8 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
         headings = [heading for heading in headings if not heading.clues.is_label_also_a_name]
     if values := extract_field_values_from_titles([label], headings):
         is_title = bool(match_start(_TITLE, normalize_heading_text(label)))
-        return Group(level, extract_field_values_from_titles(others, headings) | values, is_title)
-    return Group(level, {}) if is_section and not others else None
+        return Group(level, (label, *others), extract_field_values_from_titles(others, headings) | values, is_title)
+    return Group(level, (label,), {}) if is_section and not others else None
 
 
 def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
@@ -200,7 +221,7 @@ class RowClassifier:
             return True
         if self._columns[column] is not self._name or not self._name.clues.recognize:
             return self._is_apart
-        is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(text)
+        is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(trim_name(text))
         return (self._is_apart or self._is_numbered) and not is_whole_row
 
 

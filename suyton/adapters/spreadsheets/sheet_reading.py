@@ -7,7 +7,7 @@ import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from decimal import Decimal, InvalidOperation
+from decimal import Decimal
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
@@ -28,8 +28,10 @@ from suyton.adapters.spreadsheets.sheet_layout import (
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
+from suyton.domain.names import normalize_typed_text
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
+from suyton.domain.text.written_points import parse_points
 
 
 @dataclass(frozen=True)
@@ -218,11 +220,7 @@ def _parse_number(cell: Cell | None) -> Decimal | None:
     """Parse a numeric cell or text with a decimal comma or point; else return None."""
     if cell is None or cell.number is not None:
         return cell.number if cell else None
-    try:
-        number = Decimal(_POINTS.sub("", cell.text).strip().replace(",", "."))
-    except InvalidOperation:
-        return None
-    return number if number.is_finite() else None
+    return parse_points(_POINTS.sub("", normalize_typed_text(cell.text)).strip())
 
 
 _POINTS = re.compile(r"\s*(điểm|đ|points?)\s*$", re.IGNORECASE)

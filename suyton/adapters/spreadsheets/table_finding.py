@@ -9,7 +9,7 @@ from bisect import bisect_right
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from itertools import count, islice, pairwise
+from itertools import count, groupby, islice, pairwise
 
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import guess_field_of_each_column
@@ -21,10 +21,10 @@ from suyton.adapters.spreadsheets.headings import (
     find_side_by_side_starts,
     get_name_heading,
     list_column_keys,
-    strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
+    Labels,
     OpenGroups,
     RowClassifier,
     extract_field_values_from_titles,
@@ -32,7 +32,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
-from suyton.domain.text.phrases import match_whole, normalize_phrase
+from suyton.domain.text.phrases import match_whole, normalize_phrase, trim_name
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
@@ -56,6 +56,7 @@ class SheetRow:
     """The values that titles and group rows give to this row, by field id."""
     carried: Collection[int] = ()
     """The columns whose empty cell was filled from the row above."""
+    labels: Labels = ()
     left_out: tuple[str, ...] = ()
     """The texts that the reader skipped in a row that it took, such as “Không xét”."""
 
@@ -124,7 +125,7 @@ def find_tables(
         if not _is_drop_down_options_sheet(page):
             groups = groups if WORD_TABLE_TITLE.fullmatch(page.title) else OpenGroups(headings)
             groups.start_next_table()
-            groups.add_title(extract_field_values_from_titles([page.title], headings))
+            groups.add_title(extract_field_values_from_titles([page.title], headings), ())
             reader = _TableFinder(page, headings, saved or {}, header_cells, groups)
             for header, numbers in reader.split_sheet_into_tables():
                 parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []
@@ -152,6 +153,8 @@ def _is_drop_down_options_sheet(page: WorksheetPage) -> bool:
     return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
 
 
+_ENTRY_REASONS = frozenset({"", "hidden", "withdrawn", "struck"})
+"""The reasons of the rows that name somebody."""
 _DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*", re.IGNORECASE)
 _WITHDRAWN = (
     r"(đã |xin )*rút( (hồ sơ|tên|đề nghị|khỏi|do|vì|lý do)\b.*)?|không (đề nghị|xét)( (?!.*\d{4}).*)?|đã giải thể"
@@ -252,8 +255,7 @@ class _TableFinder:
         wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
         row = self._page.rows[wide.first_row]
         is_data = not wide.recognized_heading_count and (
-            has_row_number(row)
-            or any(self._name.is_typical_cell_text(strip_bullet(cell.text)) for cell in row.values())
+            has_row_number(row) or any(self._name.is_typical_cell_text(trim_name(cell.text)) for cell in row.values())
         )
         return Header(0, 0, {}, {}) if is_data or self._is_group_title_not_header(wide) else wide
 
@@ -284,6 +286,10 @@ class _TableFinder:
         columns = {column: name for column, name in chosen if name in ids}
         rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
         rows += self._classify_and_fill_body_rows(body, columns)
+        spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
+        name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
+        for column in (c for c in columns if c < name_column and columns[c] in spanning):
+            _carry_values_down(rows, column)
         if labels := self._read_values_from_name_heading(header, columns):
             rows = [replace(row, inherited={**labels, **row.inherited}) for row in rows]
         last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
@@ -336,20 +342,18 @@ class _TableFinder:
         if group and group.level:
             self._groups.enter_row_group(group)
         else:
-            values = extract_field_values_from_titles([cell.text for cell in row.values()], self._headings)
-            self._groups.add_title(values, begins_list=bool(group and group.is_title))
+            texts = [cell.text for cell in row.values()]
+            values = extract_field_values_from_titles(texts, self._headings)
+            self._groups.add_title(values, texts, begins_list=bool(group and group.is_title))
         return SheetRow(number, row, "title", self._groups.values)
 
     def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
         classifier = RowClassifier(self._page, self._headings, columns)
-        spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
-        carried = [c for c in columns if c < classifier.name_column and columns[c] in spanning]
         spread = self._list_merged_values(columns)
         above: Row = {}
-        reason = "heading"
+        reason, follows_note = "heading", False
         for number in numbers:
             own, cells = self._page.rows[number], self._filled[number]
-            gaps: Sequence[int] = ()
             group = parse_group_title_row(own, self._headings, classifier.name_column)
             if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own)):
                 reason = "heading"
@@ -358,13 +362,14 @@ class _TableFinder:
                 reason = "part"
                 classifier.start_section()
                 self._groups.enter_row_group(group)
-                above = {column: cell for column, cell in above.items() if column not in carried}
             elif not (reason := classifier.classify(number, cells)):
-                gaps = tuple(column for column in carried if column not in cells and column in above)
-                cells = _fill_dittos_and_gaps_from_above(cells | spread.get(number, {}), above, gaps)
+                cells = _fill_dittos_from_above(cells | spread.get(number, {}), above)
                 above |= cells
                 reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns)
-            yield SheetRow(number, cells, reason, self._groups.values, gaps)
+            elif reason == "note":
+                self._groups.add_note([cell.text for cell in own.values()], follows_note=follows_note)
+            follows_note = reason == "note"
+            yield SheetRow(number, cells, reason, self._groups.values, labels=self._groups.labels)
 
     def _list_merged_values(self, columns: Mapping[int, str]) -> dict[int, Row]:
         """List the cells that reach into further columns of a repeated field, as one award over three years does."""
@@ -398,13 +403,26 @@ def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
     return rows
 
 
-def _fill_dittos_and_gaps_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
-    """Replace ditto marks, and the gaps in ``carried`` columns, by the cell above."""
-    copied = [column for column, cell in row.items() if _DITTO.fullmatch(cell.text)]
-    copied += carried
-    if not copied:
-        return row
-    return dict(sorted((row | {c: above[c] for c in copied if c in above}).items()))
+def _fill_dittos_from_above(row: Row, above: Row) -> Row:
+    copied = {column: above[column] for column in row.keys() & above.keys() if _DITTO.fullmatch(row[column].text)}
+    return dict(sorted((row | copied).items())) if copied else row
+
+
+def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
+    """Fill a column's empty cells from above, up to the next group row.
+
+    An author who repeats or merges a value for each of its rows means an empty cell to be empty.
+    """
+    parts = groupby((row for row in rows if row.reason in {"part", *_ENTRY_REASONS}), lambda row: row.reason == "part")
+    sections = [list(section) for is_group_row, section in parts if not is_group_row]
+    written = ([row.cells[column].text.strip() for row in section if column in row.cells] for section in sections)
+    if any(len(set(texts)) < len(texts) for texts in written):
+        return
+    for section in sections:
+        for above, row in pairwise(section):
+            if column in above.cells and column not in row.cells:
+                row.cells = dict(sorted({**row.cells, column: above.cells[column]}.items()))
+                row.carried = (*row.carried, column)
 
 
 def _end_table_at_chosen_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:

@@ -4,12 +4,11 @@ import re
 from collections.abc import Collection
 from functools import lru_cache
 
-from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
-from suyton.adapters.spreadsheets.headings import strip_bullet
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, is_tick
 from suyton.adapters.spreadsheets.list_format import Column
 from suyton.domain.names import fold_for_search
 from suyton.domain.text.office_phrases import split_person_cell
-from suyton.domain.text.phrases import CACHED_TEXTS, trim
+from suyton.domain.text.phrases import CACHED_TEXTS, trim, trim_name
 
 _LABELS = (
     "và về việc của do theo tại thuộc trực công tác chức vụ ông bà quyết định qđ số ký ngày tháng năm"
@@ -23,7 +22,7 @@ _WORD = re.compile(r"[^\W\d_]+|\d+")
 
 def find_unused_words(column: Column, text: str, used: Collection[str], *, is_name: bool) -> str:
     """Return a cell's text from the first to the last word that is in none of the ``used`` texts."""
-    if text in used or TICK.fullmatch(text) or NO_TICK.fullmatch(text):
+    if text in used or is_tick(column.clues, text) or NO_TICK.fullmatch(text):
         return ""
     chunks = _split_into_chunks(text, is_name)
     missing = set[str]().union(*(words for _, words in chunks))
@@ -38,7 +37,7 @@ def find_unused_words(column: Column, text: str, used: Collection[str], *, is_na
 @lru_cache(CACHED_TEXTS)
 def _split_into_chunks(text: str, is_name: bool) -> list[tuple[str, frozenset[str]]]:
     """Split a cell at its spaces. Bullets are left out, and a name's titles, which its own question shows."""
-    text = "\n".join(map(strip_bullet, text.splitlines()))
+    text = "\n".join(map(trim_name, text.splitlines()))
     if is_name:
         person = split_person_cell(text)
         text = f"{person.name}, {person.post}"

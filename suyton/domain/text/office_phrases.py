@@ -251,7 +251,7 @@ def split_person_cell(text: str) -> PersonCell:
     text = strip_leading_titles(text)
     courtesy = _COURTESY.match(text)
     honorific = _HONORIFICS.get(fold_for_search(courtesy[1]), "") if courtesy else ""
-    text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
+    text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :])
     name, rest = split_at_first_separator(text)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest)
     is_workplace = post and is_unit_name(split_at_first_separator(post)[0])

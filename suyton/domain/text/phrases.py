@@ -77,6 +77,28 @@ def split_at_first_separator(text: str) -> tuple[str, str]:
     return first, "".join(rest)
 
 
+_BULLET = r"[-–—+*•·●○◦▪■►➢✓>=_\uf000-\uf0ff]"
+"""The last range holds the bullets of Word's symbol fonts."""
+_LIST_MARK = re.compile(
+    rf"(?:\s*(?:{_BULLET}|\(?\d{{1,3}}(?:\.\d{{1,2}})* ?(?:[-–.)](?= |[^\W\d])|/ )|\d{{1,2}}(?:\.\d{{1,2}})+ |\(?[a-zđ][.)/] ))+\s*"
+)
+_QUOTED = re.compile(r'["“]([^"“”]+)["”]')
+
+
+def strip_bullet(text: str) -> str:
+    """Remove a number or a bullet from the beginning of a line, unless that is all that the line has."""
+    mark = _LIST_MARK.match(text[:MAX_PHRASE_LENGTH])
+    return (mark and text[mark.end() :]) or text
+
+
+@lru_cache(CACHED_TEXTS)
+def trim_name(text: str) -> str:
+    """Remove what a list puts around a name: “1. Trường Hoa Sen;” gives “Trường Hoa Sen”."""
+    name = strip_bullet(text).removesuffix("(*)").strip(" \n;,.:…/*-–—")
+    quoted = _QUOTED.fullmatch(name)
+    return trim_name(quoted[1]) if quoted else name
+
+
 @lru_cache(CACHED_TEXTS)
 def trim(text: str) -> str:
     """Collapse spaces, and remove the punctuation and brackets that are left when a part is taken out of a text."""

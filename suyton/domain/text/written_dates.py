@@ -41,7 +41,7 @@ def _split_numbers(text: str) -> tuple[list[str], int]:
     return numbers, _MONTHS.index(name[1]) + 1 if name else 0
 
 
-def _split_day_and_month(text: str) -> tuple[int, int] | None:
+def split_day_and_month(text: str) -> tuple[int, int] | None:
     """Return the first two numbers of a date that has no words and ends with its year."""
     found = re.match(r"(\d\d?) ?[/.-] ?(\d\d?) ?[/.-] ?\d\d", text)
     return (int(found[1]), int(found[2])) if found else None
@@ -49,7 +49,7 @@ def _split_day_and_month(text: str) -> tuple[int, int] | None:
 
 def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
     """Decide the order of day and month by the dates that allow only one; return None if there is no such date."""
-    pairs = list(filter(None, map(_split_day_and_month, texts)))
+    pairs = list(filter(None, map(split_day_and_month, texts)))
     day_first = sum(second <= len(_MONTHS) < first for first, second in pairs)
     month_first = sum(first <= len(_MONTHS) < second for first, second in pairs)
     if not (day_first or month_first):
@@ -59,10 +59,19 @@ def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
     return DayOrder.DAY_FIRST if day_first > month_first else DayOrder.MONTH_FIRST
 
 
+def has_two_meanings(text: str) -> bool:
+    """Return whether a date is another day if its month comes first."""
+    pair = split_day_and_month(text)
+    return pair is not None and pair[0] != pair[1] and max(pair) <= len(_MONTHS)
+
+
+def swap_day_and_month(text: str) -> str:
+    return re.sub(r"^(\d\d?)( ?[/.-] ?)(\d\d?)\b", r"\3\2\1", text)
+
+
 def append_day_order(text: str, order: DayOrder) -> str:
     """Note the order of its column on a date that could be read in both."""
-    pair = _split_day_and_month(text) if order else None
-    return text + order if pair and pair[0] != pair[1] and max(pair) <= len(_MONTHS) else text
+    return text + order if order and has_two_meanings(text) else text
 
 
 def split_day_order(text: str) -> tuple[str, DayOrder]:
@@ -81,7 +90,7 @@ def read_day(text: str, earliest: date, latest: date) -> Reading:
     )
     if order is DayOrder.MIXED:
         return NotUnderstood(tuple(filter(None, (usual, swapped))))
-    pair = _split_day_and_month(text)
+    pair = split_day_and_month(text)
     if order is DayOrder.MONTH_FIRST or (pair and pair[1] > len(_MONTHS)):
         return Guessed(swapped) if swapped else NotUnderstood()
     return Read(usual) if usual else NotUnderstood()

@@ -39,6 +39,7 @@ class CentreAct(StrEnum):
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 NUMBERING_ROLES = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 FOUNDED = "administrator:province:founded"
+OFFICE_ENTERED = "administrator:office:entered"
 SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 
 # fmt: off
@@ -55,7 +56,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         ),
         define_transition(
             CentreAct.ENTER_OFFICE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
-            tag="administrator:office:entered", departure=USUAL,
+            tag=OFFICE_ENTERED, departure=USUAL,
         ),
         define_transition(
             CentreAct.USE_TEMPLATE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,

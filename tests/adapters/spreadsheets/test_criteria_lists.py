@@ -182,3 +182,64 @@ def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
     with pytest.raises(FileUnusable, match="other_list") as refusal:
         read(["Đơn vị", "Điểm"], ["Sở Y tế", 98])
     assert refusal.value.facts == {"columns": "“Nội dung”, “Điểm tối đa”"}
+
+
+@pytest.mark.parametrize(
+    ("part", "kind"),
+    [
+        ("Các trường hợp bị trừ điểm", "deduction"),
+        ("Những sai phạm phải hạ điểm", "deduction"),
+        ("Vi phạm (điểm trừ)", "deduction"),
+        ("Nội dung được cộng điểm", "bonus"),
+        ("Điểm ưu tiên", "bonus"),
+        ("Báo cáo (nộp chậm bị trừ điểm)", "points"),
+    ],
+)
+def test_a_part_may_name_its_kind_anywhere_outside_its_guidance(part, kind):
+    assert [row.kind for row in read(HEADINGS, ["I", part, 5], [1, "Việc", 5]).rows] == [kind]
+
+
+def test_a_criterion_that_says_how_it_is_scored_is_no_deduction():
+    assert read(HEADINGS, [1, "Báo cáo đúng hạn, nếu chậm bị trừ điểm", 5]).rows[0].kind == "points"
+
+
+def test_a_part_that_names_both_kinds_is_pointed_out():
+    table = read(HEADINGS, ["I", "Điểm cộng, điểm trừ"], [1, "Có mô hình", "+2"], [2, "Nộp chậm", "Trừ 1"])
+    assert [row.kind for row in table.rows] == ["bonus", "deduction"]
+    assert list_skipped(table) == [("both_kinds", "Điểm cộng, điểm trừ")]
+
+
+def test_bonuses_keep_their_points_however_they_are_written_and_give_the_limit():
+    bonuses = [1, "Mô hình mới", "+20"], [2, "Được khen", "Tối đa 30 điểm"], [3, "Sáng kiến", "5 điểm/lần"]
+    table = read(HEADINGS, ["III", "Điểm thưởng (tối đa 40 điểm)"], *bonuses)
+    assert list_points(table) == [("Mô hình mới", "20"), ("Được khen", "30"), ("Sáng kiến", "5 điểm/lần")]
+    assert ({row.kind for row in table.rows}, table.bonus_maximum) == ({"bonus"}, 40)
+
+
+def test_a_bonus_under_an_ordinary_criterion_is_kept():
+    table = read(HEADINGS, [1, "Thu ngân sách", 30], ["-", "Vượt kế hoạch", "+2"])
+    assert [(row.maximum, row.kind) for row in table.rows] == [("30", "points"), ("2", "bonus")]
+
+
+@pytest.mark.parametrize(
+    ("text", "points"),
+    [("1.000", "1000"), ("1,000", "1000"), ("1.050 điểm", "1050"), ("1.5", "1,5"), ("0.250", "0,25")],
+)
+def test_a_thousand_is_told_from_a_fraction(text, points):
+    assert list_points(read(HEADINGS, [1, "Nhiệm vụ", text])) == [("Nhiệm vụ", points)]
+
+
+@pytest.mark.parametrize(
+    ("better", "worse"),
+    [("Xếp loại tốt", "Xếp loại khá"), ("Đạt từ 90% trở lên", "Đạt dưới 90%"), ("Vượt kế hoạch", "Đạt kế hoạch")],
+)
+@pytest.mark.parametrize(("points", "maximum"), [(30, "30"), (None, "20")])
+def test_alternative_grades_do_not_add_up(better, worse, points, maximum):
+    table = read(HEADINGS, [1, "Cải cách", points], ["-", better, 20], ["-", worse, 10])
+    assert list_points(table) == [("Cải cách", maximum)]
+    assert [why for why, _ in list_skipped(table)] == ["grade", "grade"]
+
+
+def test_sub_rows_that_may_be_grades_are_pointed_out():
+    table = read(HEADINGS, [1, "Đoàn thể", 30], ["-", "Công đoàn vững mạnh", 20], ["-", "Đoàn thanh niên", 10])
+    assert (len(table.rows), list_skipped(table)) == (2, [("divided", "Đoàn thể 30")])

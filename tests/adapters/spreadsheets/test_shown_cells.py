@@ -83,9 +83,9 @@ def test_a_number_keeps_the_text_that_its_format_appends():
 
 def test_a_stored_date_is_told_from_a_typed_one():
     [page] = read_worksheets_of_any_format(build_xlsx([date(1990, 8, 3), "03/08/1990"]))
-    assert [(cell.text, cell.is_date) for cell in page.rows[1].values()] == [
-        ("03/08/1990", True),
-        ("03/08/1990", False),
+    assert [(cell.text, cell.date_style) for cell in page.rows[1].values()] == [
+        ("03/08/1990", "plain"),
+        ("03/08/1990", ""),
     ]
 
 

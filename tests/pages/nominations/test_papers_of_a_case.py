@@ -8,6 +8,7 @@ import pytest
 from suyton.domain.nomination.procedure import NominationAct
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
 
 pytestmark = pytest.mark.slow
 
@@ -49,3 +50,31 @@ async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
     populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, *pages))
     words = (await open_as(visitor, "so-noi-vu", f"/nominations/{case.id}")).words
     assert ("Tờ trình 1/2" in words, "Tờ trình 2/2" in words) == (True, True)
+
+
+async def open_uploaded_report(registrar, folder, content, media_type):
+    """Open a case whose unit has just sent this file as its report."""
+    app = await build_app(registrar.database, folder)
+    report = app.state.container.store.put(io.BytesIO(content), media_type, "bao-cao", "achievement_report")
+    returned = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    sent = registrar.act(registrar.actor("so-y-te"), "", report)
+    registrar.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, report))
+    async with visit(app) as visitor:
+        return await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
+
+
+async def test_a_long_scan_shows_its_last_page_and_names_those_that_it_leaves_out(registrar, tmp_path):
+    writer, file = pypdf.PdfWriter(), io.BytesIO()
+    for _ in range(120):
+        writer.add_blank_page(595, 842)
+    writer.write(file)
+    page = await open_uploaded_report(registrar, tmp_path, file.getvalue(), "application/pdf")
+    assert any(link.endswith("?page=120") for link in page.links)
+    assert "120 trang. Các trang từ 91 đến 110 không hiện" in page.words
+
+
+async def test_a_long_text_in_utf_16_is_readable_and_says_that_it_is_cut(registrar, tmp_path):
+    content = ("Báo cáo thành tích. " * 6000).encode("utf-16")
+    page = await open_uploaded_report(registrar, tmp_path, content, "text/plain")
+    assert "Báo cáo thành tích. Báo" in page.words
+    assert "chỉ hiện phần đầu" in page.words

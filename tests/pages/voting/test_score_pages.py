@@ -144,3 +144,10 @@ async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visi
     assert ("adopt_sheets" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
     (link,) = (one for one in page.links if "missing=" in one)
     assert "adopt_sheets" in (await open_page(visitor, link)).acts
+
+
+async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
+    form = (await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh/score-table")).form("adopt_score_table")
+    typed = {"csrf": form.value("csrf"), "act": "adopt_score_table", "bonus_maximum": "0"}
+    answer = await visitor.post(f"{form.action}/rows", data=typed | {"pasted": "Nhiệm vụ\t100\nMô hình mới\t+7"})
+    assert read_page(answer.text).form("adopt_score_table").value("bonus_maximum") == "7"

@@ -5,7 +5,7 @@ from io import BytesIO
 
 import pytest
 
-from api.pages.base.forms import FormError
+from api.pages.base.forms import FormError, parse_score
 from api.pages.rounds.score_tables import (
     check_criterion_codes_unique,
     convert_table_to_rows,
@@ -81,7 +81,7 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
         Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),
         Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),
     ]
-    assert [one.why for one in read.passed] == ["detail", "detail", "part_points", "total"]
+    assert [one.why for one in read.passed] == ["grade", "grade", "part_points", "total"]
 
 
 @pytest.mark.parametrize(
@@ -105,3 +105,7 @@ def test_a_code_that_stands_twice_is_named_with_its_rows():
     with pytest.raises(FormError) as error:
         check_criterion_codes_unique([Criterion(code, "Tên") for code in "121"])
     assert error.value.facts == {"code": "1", "rows": "1, 3"}
+
+
+def test_a_typed_thousand_is_not_one_point():
+    assert (parse_score("1.000"), parse_score("9.125")) == (1000, Decimal("9.125"))

@@ -8,12 +8,14 @@ from suyton.adapters.documents.uploads.macros import drop_macros
 from suyton.adapters.documents.uploads.virus_scan import VirusScanner
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import (
+    ALLOWED_FILE_TYPES,
     MEDIA_TYPES,
     UNUSED_UPLOAD_DAYS,
     DocumentReference,
     UploadRule,
     get_file_extension,
     is_importable_table_kind,
+    list_usable_file_types,
     make_safe_file_name,
 )
 from suyton.domain.errors import FileKindRefused, FileMisnamed, FilesUnused
@@ -45,7 +47,7 @@ class Uploads:
 
         Raises:
             FileKindRefused: the file type is not allowed.
-            FileMisnamed: the extension does not match the content.
+            FileMisnamed: plain text has the extension of a type that is not allowed, such as a script.
             FileInfected, ScannerUnavailable: the virus scan found something, or did not complete.
             FileTooLarge, StoreFull, StoreUnavailable, and the errors of :meth:`SandboxedProcess.run_module`.
         """
@@ -55,7 +57,7 @@ class Uploads:
             and detect_file_kind(content) in {"macros", "xlsx"}
         ):
             content, name = drop_macros(content), make_safe_file_name(name, "xlsx")
-        file_kind = self._require_allowed_kind(self._detect_file_kind(content), name)
+        file_kind = self._require_allowed_kind(self._detect_file_kind(content), name, kind)
         if self._scanner is not None:
             self._scanner.check_virus_free(content, name)
         content.seek(0)
@@ -72,13 +74,13 @@ class Uploads:
             "suyton.adapters.documents.uploads.check_process", given=content.read()
         ).decode()
 
-    def _require_allowed_kind(self, detected_file_kind: str, file_name: str) -> str:
+    def _require_allowed_kind(self, detected_file_kind: str, file_name: str, paper_kind: str) -> str:
         extension = get_file_extension(file_name)
         if detected_file_kind in _PLAIN_TEXT_KINDS and extension in _PLAIN_TEXT_KINDS:
             detected_file_kind = extension
         if detected_file_kind not in self._rule.kinds:
-            allowed = ", ".join(self._rule.kinds)
+            allowed = ", ".join(list_usable_file_types(paper_kind, self._rule.kinds))
             raise FileKindRefused(name=file_name, found=detected_file_kind, allowed=allowed)
-        if extension not in {"", detected_file_kind}:
+        if detected_file_kind in _PLAIN_TEXT_KINDS and extension not in {"", *ALLOWED_FILE_TYPES}:
             raise FileMisnamed(name=file_name, said=extension, found=detected_file_kind)
         return detected_file_kind

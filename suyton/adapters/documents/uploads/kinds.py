@@ -49,10 +49,10 @@ _AMBIGUOUS_MAGIC = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
 
 _MARKUP = re.compile(
     rb"<(!doctype\s+html|html|head|body|script|iframe|svg)[\s>/]"
-    rb"|\A<(style|title|table|div|a|img|meta|p|br|h1)[\s>/]|\A<!--",
+    rb"|\A<(style|title|table|div|a|img|meta|p|br|h1)[\s>/]|\A<!--|\Amime-version:",
     re.IGNORECASE,
 )
-"""Matches content that a browser would display as a page (based on WHATWG MIME sniffing)."""
+"""Matches content that a browser would display as a page (based on WHATWG MIME sniffing), or a saved web archive."""
 
 _BEFORE_TEXT = b"\xef\xbb\xbf\xff\xfe \t\r\n"
 """Byte order marks and whitespace."""
@@ -190,18 +190,29 @@ _MAX_DIRECTORY_SECTORS = 4096
 _SECTOR_NUMBER_LIMIT = 0xFFFFFFFA
 
 _KIND_BY_OLE_STREAM = {"encryptedpackage": "encrypted", "worddocument": "doc", "workbook": "xls", "book": "xls"}
+_IS_ENCRYPTED = 1
+_SHORTEST_STREAM_IN_SECTORS = 4096
+_MINI_SECTOR_BYTES = 64
 _MACRO_STREAMS = frozenset({"macros", "_vba_project_cur", "vba", "_vba_project"})
 
 
 def detect_ole_kind(content: BinaryIO) -> str:
-    """Classify as doc, xls, macros, unknown, or encrypted (password-protected OOXML; MS-OFFCRYPTO 1.4.1)."""
+    """Classify as doc, xls, macros, unknown, or encrypted (MS-OFFCRYPTO 1.4.1, MS-DOC 2.5.2).
+
+    An encrypted XLS counts as xls, because Excel also encrypts a protected workbook that opens without a password.
+    """
     try:
-        names = frozenset(_OleReader(content).iter_entry_names())
+        reader = _OleReader(content)
+        entries = dict(reader.iter_entries())
+        word = entries.get("worddocument")
+        flags = reader.read_stream_start(word, next(iter(entries.values())))[11:12] if word else b""
     except (struct.error, ValueError, OverflowError):
         return "unknown"
-    if names & _MACRO_STREAMS:
+    if entries.keys() & _MACRO_STREAMS:
         return "macros"
-    return next((kind for name, kind in _KIND_BY_OLE_STREAM.items() if name in names), "unknown")
+    if flags and flags[0] & _IS_ENCRYPTED:
+        return "encrypted"
+    return next((kind for name, kind in _KIND_BY_OLE_STREAM.items() if name in entries), "unknown")
 
 
 class _OleReader:
@@ -219,8 +230,19 @@ class _OleReader:
         (self._more_table,) = struct.unpack_from("<L", header, 68)
         self._table = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
 
-    def iter_entry_names(self) -> Iterator[str]:
-        """Yield the names of the streams and storages, in lower case."""
+    def read_stream_start(self, entry: bytes, root_entry: bytes) -> bytes:
+        """Return the first bytes of a directory entry's stream. A short stream lies inside the root's."""
+        sector, size = struct.unpack_from("<LL", entry, 116)
+        if size >= _SHORTEST_STREAM_IN_SECTORS:
+            return self._read_sector(sector)
+        steps, offset = divmod(sector * _MINI_SECTOR_BYTES, self._sector_bytes)
+        (sector,) = struct.unpack_from("<L", root_entry, 116)
+        for _ in range(min(steps, _MAX_DIRECTORY_SECTORS)):
+            sector = self._find_next_sector(sector)
+        return self._read_sector(sector)[offset:]
+
+    def iter_entries(self) -> Iterator[tuple[str, bytes]]:
+        """Yield the name of each stream and storage, in lower case, with its directory entry."""
         sector = self._first
         for _ in range(_MAX_DIRECTORY_SECTORS):
             if sector >= _SECTOR_NUMBER_LIMIT:
@@ -229,7 +251,7 @@ class _OleReader:
             for offset in range(0, len(directory), _ENTRY_BYTES):
                 (length,) = struct.unpack_from("<H", directory, offset + 64)
                 name = directory[offset : offset + max(0, min(length, 64) - 2)]
-                yield name.decode("utf-16-le", "replace").lower()
+                yield name.decode("utf-16-le", "replace").lower(), directory[offset : offset + _ENTRY_BYTES]
             sector = self._find_next_sector(sector)
         raise ValueError("a directory without end")
 

@@ -8,11 +8,12 @@ from PIL import Image, ImageOps
 A4_INCHES = 8.27
 MAX_SIDE_PIXELS = 2400
 """Large enough to read a photographed page."""
+A4_PIXELS = 1697, MAX_SIDE_PIXELS
 
 
 def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
-    """Make a deterministic PDF with one upright page per PNG or JPEG, without the camera's metadata."""
-    first, *rest = map(_load_upright_photo, photos)
+    """Make a deterministic PDF with one A4 page per PNG or JPEG, without the camera's metadata."""
+    first, *rest = (ImageOps.pad(load_upright_photo(photo), A4_PIXELS, color="white") for photo in photos)
     pdf = BytesIO()
     first.save(
         pdf,
@@ -26,11 +27,22 @@ def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
     return pdf.getvalue()
 
 
-def _load_upright_photo(photo: bytes) -> Image.Image:
+def load_upright_photo(photo: bytes) -> Image.Image:
+    """Load a PNG or JPEG of any depth of colour as RGB, on white where it is transparent."""
     Image.MAX_IMAGE_PIXELS = None  # phones take 200 million; the process has its own memory limit
-    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as image:
+    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as stored:
+        image = _convert_for_scaling(stored)
         image.thumbnail((MAX_SIDE_PIXELS, MAX_SIDE_PIXELS), reducing_gap=1)  # decodes a JPEG smaller
         upright = ImageOps.exif_transpose(image).convert("RGBA")
     page = Image.new("RGB", upright.size, "white")
     page.paste(upright, mask=upright)
     return page
+
+
+def _convert_for_scaling(image: Image.Image) -> Image.Image:
+    """Convert 16 bits of grey, which Pillow would clip to white, and palettes, whose thin lines it would drop."""
+    if image.mode.startswith("I"):
+        return image.point(lambda grey: grey / 256).convert("L")
+    if image.mode in {"1", "P"}:
+        return image.convert("L" if image.mode == "1" else "RGBA")
+    return image

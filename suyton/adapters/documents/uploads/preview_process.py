@@ -8,21 +8,30 @@ import json
 import sys
 from dataclasses import astuple
 
-from suyton.adapters.documents.page_pictures import MAX_PAGES, extract_page_texts, render_page_png
-from suyton.adapters.documents.uploads.photos import photos_to_pdf
+from PIL import ImageOps
+
+from suyton.adapters.documents.page_pictures import (
+    UPLOAD_PICTURE_PIXELS,
+    PageText,
+    encode_png,
+    extract_upload_texts,
+    render_upload_page,
+)
+from suyton.adapters.documents.uploads.photos import load_upright_photo
 from suyton.adapters.sandbox import apply_resource_limits
 
 
 def main() -> None:
     (page,) = map(int, apply_resource_limits())
-    pdf = sys.stdin.buffer.read()
-    if pdf.startswith((b"\x89PNG", b"\xff\xd8\xff")):
-        pdf = photos_to_pdf([pdf])
-    if page:
-        output = render_page_png(pdf, page) or b""
-    else:
-        output = json.dumps([astuple(one) for one in extract_page_texts(pdf, MAX_PAGES)]).encode()
-    sys.stdout.buffer.write(output)
+    content = sys.stdin.buffer.read()
+    photo = load_upright_photo(content) if content.startswith((b"\x89PNG", b"\xff\xd8\xff")) else None
+    if not page:
+        texts = [PageText("", photo.width, photo.height, number=1)] if photo else extract_upload_texts(content)
+        sys.stdout.write(json.dumps(list(map(astuple, texts))))
+    elif photo and page == 1:
+        sys.stdout.buffer.write(encode_png(ImageOps.contain(photo, UPLOAD_PICTURE_PIXELS)))
+    elif not photo and (image := render_upload_page(content, page)):
+        sys.stdout.buffer.write(encode_png(image))
 
 
 if __name__ == "__main__":

@@ -7,13 +7,14 @@ from io import BytesIO
 
 from PIL import Image
 
-from suyton.adapters.documents.page_pictures import MAX_PAGES, PREVIEW_CACHE_SIZE, PageText
+from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import FileTooHard
 from suyton.ports import DocumentStore
 
 PREVIEWABLE_MEDIA_TYPES = frozenset(MEDIA_TYPES[kind] for kind in ("pdf", "png", "jpg"))
+MAX_PAGE_NUMBER = 100_000
 COOLDOWN_SECONDS = 600
 """Cooldown after a file hits the limits, so that it cannot block the sandbox page by page."""
 
@@ -31,12 +32,12 @@ class PagePreviews:
         self.photo = lru_cache(PREVIEW_CACHE_SIZE)(self._render_photo_jpeg)
 
     def _extract_page_texts(self, sha256: str) -> tuple[PageText, ...]:
-        """Extract the text of the first pages (empty for a scan). Raises the sandbox's and the store's errors."""
+        """Extract the text of the first and last pages (empty for a scan). Raises the sandbox's and the store's errors."""
         return tuple(PageText(*page) for page in json.loads(self._run_preview_process(sha256, 0)))
 
     def _render_page_png(self, sha256: str, page: int) -> bytes:
-        """Render a page (counted from 1) as PNG; empty if it is absent or beyond the limit."""
-        return self._run_preview_process(sha256, page) if 1 <= page <= MAX_PAGES else b""
+        """Render a page (counted from 1) as PNG; empty if it is absent."""
+        return self._run_preview_process(sha256, page) if 1 <= page <= MAX_PAGE_NUMBER else b""
 
     def _render_photo_jpeg(self, sha256: str) -> bytes:
         """Render a photo as a small JPEG without camera metadata, such as the location."""

@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from io import BytesIO
 
-from suyton.adapters.documents.page_pictures import MAX_PAGES
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_file_name
@@ -14,6 +13,7 @@ from suyton.domain.errors import ListFact, NotAScan, ScanInParts
 from suyton.ports import DocumentStore
 
 PHOTO_KINDS = frozenset({"jpg", "png"})
+MAX_PHOTOS = 40
 CACHE_SIZE = 64
 """Scans are cached because each is read twice: for review, and when it is entered."""
 _PROCESS = "suyton.adapters.documents.uploads.scan_process"
@@ -49,8 +49,8 @@ class ScanReader:
         return self._read_cached(tuple(files))
 
     def _read_scan_uncached(self, files: tuple[DocumentReference, ...]) -> Scan:
-        if len(files) > MAX_PAGES:
-            raise ScanInParts(most=MAX_PAGES)
+        if len(files) > MAX_PHOTOS:
+            raise ScanInParts(most=MAX_PHOTOS)
         contents = [self._load_file_bytes(file) for file in files]
         kinds = [detect_file_kind(BytesIO(content)) for content in contents]
         for file, kind in zip(files, kinds, strict=True):
@@ -61,7 +61,7 @@ class ScanReader:
             pdf = contents[0]
             document = replace(first, size=len(pdf), media_type=MEDIA_TYPES["pdf"])
         elif "pdf" in kinds:
-            raise ScanInParts(most=MAX_PAGES)
+            raise ScanInParts(most=MAX_PHOTOS)
         else:
             sizes = (str(len(content)) for content in contents)
             pdf = self._run_scan_process(files, "convert", *sizes, stdin=b"".join(contents))

@@ -140,7 +140,9 @@ def _read_cell(cell: Element) -> DisplayedValue:
             case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
                 return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")))
             case "date" if not _MONTH_OR_YEAR.fullmatch(text):
-                return format_as_displayed(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
+                day = datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", ""))
+                is_month_first = day.day != day.month and re.match(rf"0?{day.month}\W0?{day.day}\b", text)
+                return format_as_displayed(day, "m/d/y" if is_month_first else "d/m/y")
             case "percentage":
                 return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")), "0%")
             case "string" | "boolean" if not text:

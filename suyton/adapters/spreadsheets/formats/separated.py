@@ -8,7 +8,9 @@ from itertools import compress, count
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
-from suyton.adapters.spreadsheets.legacy_encodings import count_valid_accented_syllables, decode_guessed_legacy_font
+from suyton.adapters.spreadsheets.legacy_encodings import (
+    decode_text_file,
+)
 
 SEPARATORS = "\t;,"
 """In the order of preference: the later ones are more likely to be part of a text."""
@@ -29,7 +31,7 @@ _NEEDS_UNICODE = re.compile("[Ạ-ỹ]")
 
 def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
     """Read the file as one untitled worksheet. Raises FileUnusable if it is not intact text."""
-    text = _decode_guessing_encoding(data)
+    text = decode_text_file(data)
     if not text or _CONTROL_CHARACTER.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
     _check_accents_not_lost(text)
@@ -51,20 +53,6 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
             raise FileUnusable("quote_unclosed", cell=format_cell_reference("", len(row), number))
         for column in compress(count(1), row):
             book.add_cell(number, column, DisplayedValue(row[column - 1]))
-
-
-def _decode_guessing_encoding(data: bytes) -> str:
-    """Decode UTF-16 with a BOM, UTF-8, the Vietnamese Windows code page, or a legacy font's bytes."""
-    if data.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return data.decode("utf-16", "replace")
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        sample = data[:_SAMPLE_LENGTH]
-    as_windows = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
-    if count_valid_accented_syllables(decode_guessed_legacy_font(sample.decode("latin-1"))) > as_windows:
-        return data.decode("cp1252", "replace")  # the builder converts each cell
-    return data.decode("cp1258", "replace")
 
 
 def _check_accents_not_lost(text: str) -> None:

@@ -10,8 +10,10 @@ from xlrd.sheet import Cell, Sheet
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
-from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
+from suyton.adapters.spreadsheets.displayed_values import LOCAL_DATE, format_as_displayed
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+
+_LOCAL_DATE_FORMATS = {14, 22}
 
 
 def read_xls(data: bytes, book: WorkbookBuilder) -> None:
@@ -69,7 +71,8 @@ def _read_cell(source: Book, cell: Cell) -> DisplayedValue:
             pass
         case _:
             return DisplayedValue(decode_legacy_font(str(value), _get_font(source, cell).name))
-    return format_as_displayed(value, source.format_map[style.format_key].format_str)
+    is_local = style.format_key in _LOCAL_DATE_FORMATS
+    return format_as_displayed(value, LOCAL_DATE if is_local else source.format_map[style.format_key].format_str)
 
 
 class _Silent:

@@ -13,7 +13,12 @@ from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue
-from suyton.adapters.spreadsheets.displayed_values import GENERAL, format_as_displayed, format_excel_number_or_date
+from suyton.adapters.spreadsheets.displayed_values import (
+    GENERAL,
+    LOCAL_DATE,
+    format_as_displayed,
+    format_excel_number_or_date,
+)
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
@@ -26,7 +31,8 @@ _BUILT_IN_FORMATS = {
     "9": "0%",
     "10": "0.00%",
     "17": "mm-yy",
-    **dict.fromkeys(("14", "15", "16", "22", "27", "28", "29", "30", "31", "36", "50", "54", "57", "58"), "dd-mm-yy"),
+    **dict.fromkeys(("14", "22"), LOCAL_DATE),
+    **dict.fromkeys(("15", "16", "27", "28", "29", "30", "31", "36", "50", "54", "57", "58"), "dd-mm-yy"),
     **dict.fromkeys(("18", "19", "20", "21", "45", "47"), "h:mm"),
     "46": "[h]:mm",
 }

@@ -32,13 +32,23 @@ def test_a_pdf_is_stored_as_it_is():
 def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     exif = Image.Exif()
     exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
-    photos = photo(size=(800, 600), exif=exif), photo("PNG", (800, 600))
+    photos = photo(size=(800, 600), colour="black", exif=exif), photo("PNG", (800, 600), "black")
     scan, content = read(*photos)
-    sizes = [page.get_size() for page in pypdfium2.PdfDocument(content)]
-    assert [width < height for width, height in sizes] == [True, False]
+    tops = [page.render(grayscale=True).to_pil().getpixel((300, 50)) for page in pypdfium2.PdfDocument(content)]
+    assert [grey < 50 for grey in tops] == [True, False], "an upright photo fills the page; a wide one leaves its top"
     assert b"CameraMaker" not in content
     assert (scan.document.name, scan.document.kind, scan.has_image) == ("trang.pdf", "scan", True)
     assert b"Date" not in content, "the same photos must give the same bytes on any day"
+
+
+def test_photos_of_any_size_become_pages_of_one_size():
+    _, content = read(photo(size=(300, 400)), photo(size=(2400, 1800)))
+    assert {tuple(map(round, page.get_size())) for page in pypdfium2.PdfDocument(content)} == {(595, 842)}
+
+
+def test_a_grey_scan_with_16_bits_keeps_its_grey():
+    _, content = read(photo("PNG", colour=100 * 256, mode="I;16"))
+    assert pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil().getpixel((300, 400)) == 100
 
 
 def test_a_transparent_photo_gets_a_white_background():

@@ -11,7 +11,8 @@ from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import ALLOWED_FILE_TYPES, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
-from tests.adapters.documents.uploads.files import ILL, MACROS, WELL
+from suyton.wording import Wording
+from tests.adapters.documents.uploads.files import ILL, MACROS, WELL, photo
 
 REPORT = Path(__file__).parents[4] / "docs/dossier/achievement_report.pdf"
 
@@ -84,11 +85,46 @@ def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
     assert uploads.validate_and_store(io.BytesIO(locked("", "khác")), "a.pdf", "other").name == "a.pdf"
 
 
-def test_a_name_that_says_another_kind_is_refused(uploads, folder):
+@pytest.mark.parametrize(
+    ("kind", "ending"), [("png", "jpg"), ("rtf", "doc"), ("xlsx", "xls"), ("jpg", "heic"), ("txt", "xls")]
+)
+def test_an_allowed_type_under_another_name_is_stored_as_what_it_is(uploads, kind, ending):
+    stored = uploads.validate_and_store(io.BytesIO(WELL[kind]), f"bao-cao.{ending}", "other")
+    assert (stored.name, stored.media_type) == (f"bao-cao.{kind}", MEDIA_TYPES[kind])
+
+
+def test_text_under_the_name_of_a_script_is_refused(uploads, folder):
     with pytest.raises(FileMisnamed) as refusal:
-        uploads.validate_and_store(io.BytesIO(WELL["png"]), "bao-cao.pdf", "other")
-    assert refusal.value.facts == {"name": "bao-cao.pdf", "said": "pdf", "found": "png"}
+        uploads.validate_and_store(io.BytesIO(WELL["txt"]), "bao-cao.bat", "other")
+    assert refusal.value.facts == {"name": "bao-cao.bat", "said": "bat", "found": "txt"}
     assert not folder.exists()
+
+
+@pytest.mark.parametrize(
+    ("paper_kind", "allowed"), [("paper_original", "pdf, png, jpg"), ("history_list", "xlsx, xls, ods, csv, docx")]
+)
+def test_a_refusal_says_how_to_save_the_file_and_lists_the_types_of_its_field(uploads, paper_kind, allowed):
+    with pytest.raises(FileKindRefused) as refusal:
+        uploads.validate_and_store(io.BytesIO(photo("TIFF")), "quet.tif", paper_kind)
+    message = Wording.load().format_message("en", "error.file_kind_refused", **refusal.value.facts)
+    assert "save it as PDF or JPG" in message
+    assert message.endswith(f": {allowed}.")
+
+
+def test_a_web_archive_that_is_named_as_a_word_file_is_a_web_page(uploads):
+    with pytest.raises(FileKindRefused) as refusal:
+        uploads.validate_and_store(
+            io.BytesIO(b"MIME-Version: 1.0\r\nContent-Type: multipart/related"), "a.doc", "other"
+        )
+    assert refusal.value.facts["found"] == "html"
+
+
+def test_an_old_word_file_with_a_password_is_refused(uploads):
+    content = bytearray(WELL["doc"])
+    content[content.index(b"\xec\xa5") + 11] |= 1  # the flag in the header of Word's stream
+    with pytest.raises(FileKindRefused) as refusal:
+        uploads.validate_and_store(io.BytesIO(content), "a.doc", "other")
+    assert refusal.value.facts["found"] == "encrypted"
 
 
 def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):

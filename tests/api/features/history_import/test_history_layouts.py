@@ -306,9 +306,10 @@ def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table
     assert list_awards(check_list(sqlite_database, text)) == ["An LĐTT 2021"]
 
 
-def test_a_second_line_without_a_year_is_guessed_to_have_that_of_the_first(sqlite_database):
+def test_a_second_line_without_name_and_year_is_guessed_to_have_those_of_the_first(sqlite_database):
     checked = check_list(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
-    assert (list_awards(checked), list_guesses(checked)) == (["An LĐTT 2021", "An GK 2021"], [("year", "2021")])
+    assert list_awards(checked) == ["An LĐTT 2021", "An GK 2021"]
+    assert list_guesses(checked) == [("no_name", "Name of the person or collective"), ("year", "2021")]
 
 
 def test_a_word_files_title_applies_to_its_tables_until_another_title(sqlite_database):

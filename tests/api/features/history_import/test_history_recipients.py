@@ -49,7 +49,7 @@ def test_the_order_of_day_and_month_is_decided_for_the_whole_column(sqlite_datab
     assert list_awards(checked) == ["Huệ CSTĐCS 2019 2020-01-05", "Khải LĐTT 2020 2020-12-28"]
     assert ("birth", "8/3/1990 (m/d)") in list_guesses(checked)
     mixed = check_list(sqlite_database, build_csv(f"{text}\nLê Văn An|25/11/1982|2020|LĐTT|15/12/2020"))
-    assert list_open_questions(mixed) == [("birth", "8/3/1990 (d/m?)")]
+    assert list_open_questions(mixed) == [("day_order", "Ngày sinh: 8/3/1990")]
 
 
 def test_a_stored_date_keeps_its_day_beside_dates_typed_with_the_month_first(sqlite_database):

@@ -1,0 +1,103 @@
+"""Finds the titles, headings and remarks that leave it open whether the facts of a row were granted."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
+from itertools import takewhile
+
+from api.features.history_import.labels import NAME
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
+from suyton.adapters.spreadsheets.headings import normalize_heading_text
+from suyton.adapters.spreadsheets.row_kinds import Labels
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.features.history_import.grants import GrantReader, has_reservation
+from suyton.domain.features.history_import.phrases import says_revoked
+from suyton.domain.text.phrases import find_all, match_start
+
+_OUTCOME = (
+    "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|(đã |được |không |chưa |có )*"
+    "((phê )?duyệt|công nhận|đạt|quyết định|q[đd]|khen|tặng)"
+)
+"""Begins the heading of a column that says what became of each row."""
+_LONGEST_OUTCOME = 8
+"""A cell with more words describes an achievement."""
+
+
+class GrantDoubts:
+    """Lists the texts of one table about which the user is asked."""
+
+    def __init__(self, table: Table, grants: GrantReader) -> None:
+        self._table, self._grants = table, grants
+        self._list_label_doubts = cache(self._find_doubt_of_each_label)
+        unread = table.header.texts.keys() - table.columns.keys() - set(table.hidden_columns)
+        self._outcomes = {c: self._says_granted(c) for c in unread if self._has_heading(c, _OUTCOME)}
+        """Whether each column of outcomes says of any row that it was granted."""
+        self._shared = [] if table.header.is_template else list(self._list_table_doubts())[:1]
+
+    def _get_heading(self, column: int) -> str:
+        return " ".join(dict.fromkeys(self._table.header.texts.get(column, ())))
+
+    def _has_heading(self, column: int, pattern: str) -> bool:
+        return any(match_start(pattern, normalize_heading_text(text)) for text in self._table.header.texts[column])
+
+    def _says_granted(self, column: int) -> bool:
+        texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
+        return any(not self._find_outcome_doubt(column, text) for text in texts if _is_short(text))
+
+    def _list_table_doubts(self) -> Iterator[str]:
+        """Yield what the sheet's name, the heading of the names and the notes below the table put in doubt."""
+        table = self._table
+        if self._grants.is_doubtful_remark(table.sheet):
+            yield table.sheet
+        yield from filter(has_reservation, (self._get_heading(c) for c in table.columns if table.columns[c] == NAME))
+        below = takewhile(lambda row: row.reason, reversed(table.rows))
+        notes = (row.text for row in below if row.reason in {"note", "total"})
+        yield from (text for text in notes if has_reservation(text) and not text.isupper())  # or the next title
+
+    def list_heading_doubts(self, fact_column: int, detail_columns: Iterable[int]) -> list[str]:
+        """List the doubtful headings of a fact's columns, except those whose field the user has chosen."""
+        table = self._table
+
+        def get_heading(column: int) -> str:
+            is_chosen = table.mapping.get_field(column) or column in table.remembered_columns
+            return "" if is_chosen or table.header.is_template else self._get_heading(column)
+
+        if not self._grants.is_grant(heading := get_heading(fact_column)):
+            return [heading]
+        return list(filter(self._grants.is_doubtful_remark, map(get_heading, detail_columns)))[:1]
+
+    def list_row_doubts(self, row: SheetRow, texts: Mapping[int, str]) -> list[str]:
+        """List the doubts about all facts of a row. A revocation is no doubt: it skips the award."""
+        remarks = filter(None, (self._find_cell_doubt(column, text) for column, text in texts.items()))
+        empty = (f"{self._get_heading(c)}: –" for c, is_used in self._outcomes.items() if is_used and c not in texts)
+        return [*self._list_label_doubts(row.labels), *(one for one in remarks if not says_revoked(one)), *empty]
+
+    def _find_doubt_of_each_label(self, labels: Labels) -> list[str]:
+        """Choose one text of the titles, and one of each group row, since its lines are about the same rows."""
+        titles, *groups, note = labels
+        doubtful = [
+            [] if self._table.header.is_template else [one for one in titles if not self._grants.is_grant(one)],
+            *([one for one in group if not self._grants.is_grant(one)] for group in groups),
+            list(filter(self._grants.is_doubtful_remark, note)),
+        ]
+        doubtful[0] += self._shared
+        return [max(texts, key=has_reservation) for texts in doubtful if texts]
+
+    def _find_cell_doubt(self, column: int, text: str) -> str:
+        if column in self._outcomes and _is_short(text):
+            return self._find_outcome_doubt(column, text)
+        heading = self._get_heading(column)
+        is_remark = column not in self._table.columns and (
+            not heading or find_all("ghi chú", normalize_heading_text(heading))
+        )
+        return text if is_remark and self._grants.is_doubtful_remark(text) else ""
+
+    def _find_outcome_doubt(self, column: int, text: str) -> str:
+        heading = self._get_heading(column)
+        if TICK.fullmatch(text) or NO_TICK.fullmatch(text):
+            is_granted = bool(TICK.fullmatch(text)) != has_reservation(heading)
+            return "" if is_granted else f"{heading}: {text}"
+        return "" if self._grants.is_grant(text) else text
+
+
+def _is_short(text: str) -> bool:
+    return len(text.split()) <= _LONGEST_OUTCOME

@@ -1,0 +1,68 @@
+"""Reads what the words of a score table say: points with their sign, bonuses, deductions and grades."""
+
+import re
+from collections.abc import Sequence
+from decimal import Decimal
+
+from suyton.domain.names import fold_for_search
+from suyton.domain.round.score_table import CriterionKind
+from suyton.domain.text.written_points import parse_points
+
+_AT_MOST = r"(?:(?:toi da|khong qua|den|max|0 ?-|[≤<]=?):? ?)?"
+_POINTS = re.compile(
+    rf"\(?{_AT_MOST}(?:(?P<plus>\+|cong|thuong)|(?P<minus>-|tru))? ?{_AT_MOST}(?P<number>[\d.,]+) ?(?:diem|d|points?)?\)?"
+)
+
+
+def read_signed_points(text: str) -> tuple[Decimal, str] | None:
+    """Read “30”, “Tối đa 30 điểm”, “+20” or “Trừ 2” as points, and the kind that their sign gives, or ""."""
+    found = _POINTS.fullmatch(fold_for_search(text))
+    if not found or (points := parse_points(found["number"])) is None:
+        return None
+    return points, CriterionKind.BONUS.value if found["plus"] else CriterionKind.DEDUCTION.value if found[
+        "minus"
+    ] else ""
+
+
+def read_points_in_name(name: str) -> Decimal:
+    """Read the points of “Điểm thưởng (tối đa 50 điểm)”; return 0 if the name has none."""
+    found = re.search(r"\d[\d.,]*(?= ?(diem|d)\b)", fold_for_search(name))
+    return (found and parse_points(found[0])) or Decimal(0)
+
+
+_KINDS = {
+    CriterionKind.BONUS: r"diem (thuong|cong|khuyen khich|uu tien)(?! tac)|(thuong|cong)( them)? diem|(duoc )?cong them|bonus",
+    CriterionKind.DEDUCTION: r"diem (bi )?(tru|phat)|(tru|ha|giam) diem|(bi|giam|khau) tru|deductions?",
+}
+_BEFORE_KIND = r"((phan|muc|nhom|cac|nhung|noi dung|tieu chi|truong hop|duoc|bi|xet)( [ivx\d]+)?\W+)*"
+
+
+def list_announced_kinds(name: str, *, is_part: bool) -> list[str]:
+    """List the kinds that a name such as “Các trường hợp bị trừ điểm” announces.
+
+    A criterion must begin with the kind or have only that in brackets, since the rest may say how it is scored.
+    """
+    words = fold_for_search(name)
+    outside = re.sub(r"\(.*?\)", " ", words)
+
+    def announces(kind: str) -> bool:
+        start = rf"{_BEFORE_KIND}({kind})\b"
+        return bool(re.search(rf"^{start}|\({start}\)", words) or (is_part and re.search(rf"\b({kind})\b", outside)))
+
+    return [kind.value for kind, pattern in _KINDS.items() if announces(pattern)]
+
+
+_GRADE = re.compile(
+    r"\b(xuat sac|tot|kha|trung binh|yeu(?! cau)|kem|(xep )?(loai|hang|muc) \w+|dat|vuot|hoan thanh|dung han|tre han|cham|duoi|tren|tu \d+)\b|%"
+)
+
+
+def are_alternative_grades(names: Sequence[str]) -> bool:
+    """Return whether names such as “Xếp loại tốt” and “Xếp loại khá” differ only in their grade or threshold."""
+    words = [fold_for_search(name) for name in names]
+    subjects = [set(re.findall("[a-z]+", _GRADE.sub(" ", one))) - _BESIDE_GRADE for one in words]
+    longest = max(subjects, key=len, default=set())
+    return len(names) > 1 and all(map(_GRADE.search, words)) and all(one <= longest for one in subjects)
+
+
+_BESIDE_GRADE = {"khong", "chua", "den", "tro", "len", "xuong", "do", "neu", "duoc"}

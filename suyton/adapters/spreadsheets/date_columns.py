@@ -1,0 +1,76 @@
+"""Decides, for a whole column of dates, whether the day or the month comes first.
+
+A stored date can be in doubt too. Excel with American settings stores a typed 05/01/2022 as 1 May, and keeps
+20/01/2022 as text.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from suyton.adapters.spreadsheets.cells import Cell, DateStyle
+from suyton.adapters.spreadsheets.list_format import DAY_FIRST, DAY_ORDER, EACH_DATE, MONTH_FIRST, Question
+from suyton.adapters.spreadsheets.mapping import Answers
+from suyton.domain.text.written_dates import (
+    DayOrder,
+    append_day_order,
+    decide_day_order,
+    has_two_meanings,
+    split_day_and_month,
+    swap_day_and_month,
+)
+
+
+def decide_shown_order(cells: Iterable[Cell]) -> DayOrder | None:
+    """Decide the order by the dates that were typed, or that the sheet shows with the month first."""
+    return decide_day_order(
+        swap_day_and_month(cell.text) if cell.date_style else cell.text.strip()
+        for cell in cells
+        if cell.date_style in {DateStyle.NO_DATE, DateStyle.MONTH_FIRST}
+    )
+
+
+class DateColumn:
+    """Reads the dates of one column. `question` is set if the column could be read in two ways."""
+
+    def __init__(self, heading: str, cells: Sequence[Cell], order_of_file: DayOrder | None, answers: Answers) -> None:
+        own_order = decide_shown_order(cells)
+        self._order = (order_of_file or DayOrder.DAY_FIRST) if own_order is None else own_order
+        self._is_swapped = self._list_doubtful_styles(cells)
+        doubtful = [cell for cell in cells if self.depends_on_order(cell)]
+        stored = [cell for cell in doubtful if cell.date_style]
+        is_open = stored or (doubtful and self._order is DayOrder.MIXED)
+        self.question = self._build_question(heading, (stored or doubtful)[0], answers) if is_open else None
+
+    def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
+        """Map each style whose dates may be swapped to whether their author saw the month first."""
+        styles = {DateStyle.NO_DATE: False}
+        if self._order is not DayOrder.MONTH_FIRST:
+            styles[DateStyle.MONTH_FIRST] = True
+        typed_order = decide_shown_order(cell for cell in cells if not cell.date_style)
+        has_late_day = decide_day_order(cell.text for cell in cells if cell.date_style is DateStyle.LOCAL) is not None
+        if typed_order is not None and not has_late_day:
+            styles[DateStyle.LOCAL] = typed_order is not DayOrder.MONTH_FIRST
+        return styles
+
+    def _build_question(self, heading: str, example: Cell, answers: Answers) -> Question:
+        shown = self._show(example, " ".join(example.text.split()))
+        text = f"{heading}: {shown}".removeprefix(": ")
+        answers_single_dates = any(one.endswith(DayOrder.MIXED) for texts in answers.values() for one in texts)
+        answer = answers.get(DAY_ORDER, {}).get(text) or (EACH_DATE if answers_single_dates else "")
+        first, second = split_day_and_month(shown) or (0, 0)
+        return Question.about_list(DAY_ORDER, text, answer, first=str(first), second=str(second))
+
+    def depends_on_order(self, cell: Cell) -> bool:
+        return cell.date_style in self._is_swapped and has_two_meanings(cell.text.strip())
+
+    def _show(self, cell: Cell, text: str) -> str:
+        return swap_day_and_month(text) if self._is_swapped[cell.date_style] else text
+
+    def read(self, cell: Cell, text: str) -> str:
+        """Return a cell's normalized text with the day first, or with a note of its order for `read_day`."""
+        if not self.depends_on_order(cell):
+            return text
+        if not self.question:
+            return append_day_order(text, self._order)
+        shown = self._show(cell, text)
+        readings = {DAY_FIRST: shown, MONTH_FIRST: swap_day_and_month(shown), EACH_DATE: shown + DayOrder.MIXED}
+        return readings[self.question.answer or DAY_FIRST]

@@ -1,0 +1,16 @@
+"""Finds the database for a command that has the option ``--var``."""
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from suyton.process import CannotStart, build_sqlite_url
+from suyton.settings import DatabaseSettings
+
+
+def locate_database(environ: Mapping[str, str], home: Path) -> str:
+    """Return the database's URL from the settings, else from ``home``; raise SettingsFault or CannotStart."""
+    if "SUYTON_DATABASE_URL" in environ:
+        return DatabaseSettings.read(environ).database_url
+    if (home / "suyton.db").exists():
+        return build_sqlite_url(home)
+    raise CannotStart(f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL.")

@@ -1,0 +1,154 @@
+"""Dates, names and empty cells mean what the author of the sheet sees in them."""
+
+from datetime import date
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from suyton.adapters.spreadsheets.choice_lists import read_list_from_worksheets
+from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
+from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
+from suyton.domain.text.phrases import trim_name
+from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
+from tests.adapters.spreadsheets.list_reading import FORMATS, build, pick
+
+EXCELS_DEFAULT = "mm-dd-yy"
+"""What openpyxl calls the format that follows the computer's settings."""
+FEW_EXAMPLES = settings(max_examples=40, deadline=None)
+
+
+def read(kind, book, **answers):
+    mapping = ListMapping(answers=answers)
+    pages = read_worksheets_of_any_format(save_workbook(book))
+    return read_list_from_worksheets(pages, FORMATS[kind](mapping), mapping, SavedMapping())
+
+
+def build_births(births, number_format):
+    book = build_workbook(["Họ và tên", "Ngày sinh", "Đề nghị"], *(["Lê Văn An", one, "LĐTT"] for one in births))
+    for (cell,) in book.active.iter_rows(min_row=2, min_col=2, max_col=2):
+        cell.number_format = number_format
+    return book
+
+
+def list_date_questions(filled):
+    return [one.text for one in filled.questions if one.field in {"day_order", "birth"}]
+
+
+@pytest.mark.parametrize(
+    ("births", "number_format"),
+    [
+        ([date(1985, 3, 4), date(1990, 1, 2), "25/11/1979"], "mm/dd/yyyy"),
+        ([date(1985, 3, 4), date(1990, 1, 2), "25/11/1979"], EXCELS_DEFAULT),
+        ([date(1985, 3, 4), date(1990, 1, 2)], "m/d/yy"),
+        (["03/04/1985", "01/02/1990", "25/11/1979", "11/25/1979"], "@"),
+    ],
+)
+def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, number_format):
+    book, asked = build_births(births, number_format), "Ngày sinh: 03/04/1985"
+    filled = read("proposals", book)
+    assert [(one.text, one.value) for one in filled.questions if one.field == "day_order"] == [(asked, "")]
+    assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
+    day_first, month_first = (read("proposals", book, day_order={asked: one}) for one in ("day_first", "month_first"))
+    assert pick(day_first, "birth")[:2] == ["03/04/1985", "01/02/1990"]
+    assert pick(month_first, "birth")[:2] == ["04/03/1985", "02/01/1990"]
+
+
+def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():
+    book = build_births(["03/04/1985", "25/11/1979", "11/25/1979"], "@")
+    asked = list_date_questions(read("proposals", book, day_order={"Ngày sinh: 03/04/1985": "each_date"}))
+    assert "03/04/1985 (d/m?)" in asked
+    assert pick(read("proposals", book, birth={"03/04/1985 (d/m?)": "04/03/1985"}), "birth")[0] == "04/03/1985"
+
+
+@pytest.mark.parametrize(
+    ("other", "number_format"),
+    [
+        ("25/11/1979", "dd/mm/yyyy"),
+        ("25/11/1979", "mmm d, yyyy"),
+        (date(1979, 11, 25), "mm/dd/yyyy"),
+        (date(1979, 11, 5), EXCELS_DEFAULT),
+    ],
+)
+def test_a_stored_date_whose_order_the_sheet_shows_needs_no_answer(other, number_format):
+    filled = read("proposals", build_births([date(1985, 3, 4), other], number_format))
+    assert (pick(filled, "birth")[0], list_date_questions(filled)) == ("04/03/1985", [])
+
+
+@pytest.mark.parametrize(("shown", "style"), [("05/01/22", "month_first"), ("01/05/2022", "plain")])
+def test_the_order_of_a_date_in_an_ods_file_is_that_of_its_text(shown, style):
+    row = build_ods_row(shown, cell='office:value-type="date" office:date-value="2022-05-01"')
+    [page] = read_worksheets_of_any_format(build_ods(row))
+    assert page.rows[1][1].date_style == style
+
+
+@FEW_EXAMPLES
+@given(
+    st.lists(st.dates(date(1960, 1, 1), date(2000, 1, 1)), max_size=5), st.sampled_from(["mm/dd/yyyy", EXCELS_DEFAULT])
+)
+def test_dates_typed_into_an_american_excel_are_read_as_they_were_meant(days, number_format):
+    meant = [date(1979, 11, 25), *days]
+    stored = [date(one.year, one.day, one.month) if one.day <= 12 else f"{one:%d/%m/%Y}" for one in meant]
+    book = build_births(stored, number_format)
+    asked = list_date_questions(read("proposals", book))
+    assert len(asked) <= 1
+    filled = read("proposals", book, day_order=dict.fromkeys(asked, "day_first"))
+    assert pick(filled, "birth") == [f"{one:%d/%m/%Y}" for one in meant]
+
+
+@FEW_EXAMPLES
+@given(
+    st.sampled_from(
+        ["", "- ", "-", "+ ", "• ", "* ", "\uf0b7 ", "1. ", "12.", "3) ", "(4) ", "1.2. ", "a) ", "5/ ", "- 1. "]
+    ),
+    st.sampled_from(["Trường Mầm non 19-5", "Khoa Nội (Bệnh viện A)", "Công ty 1/5", "Đội “Sao Mai”"]),
+    st.sampled_from(["", ";", ".", ",", " ;", "./.", ":", "…", " (*)"]),
+)
+def test_a_name_is_the_same_whatever_its_list_puts_around_it(before, name, after):
+    cell = before + name + after
+    proposals = build_workbook(["Tên tập thể", "Đơn vị", "Đề nghị"], [cell, cell, "Giấy khen"])
+    assert pick(read("proposals", proposals), "subject_name address") == [f"{name}|{name}"]
+    units = build_workbook(["Tên đơn vị", "Đơn vị cấp trên"], [cell, cell])
+    assert pick(read("units", units), "name parent") == [f"{name}|{name}"]
+
+
+@pytest.mark.parametrize("name", ["3M Việt Nam", "19-5 Mầm non", "34/QĐ-SYT", "H'Hen Niê"])
+def test_a_name_keeps_a_beginning_that_is_no_bullet(name):
+    assert trim_name(name) == name
+
+
+@FEW_EXAMPLES
+@given(st.lists(st.sampled_from(["Khối Một", "Khối Hai", "Khối Ba", None]), min_size=1, max_size=6))
+def test_an_empty_cell_is_empty_or_a_guess_and_never_a_guess_in_a_column_that_repeats(blocs):
+    rows = ([bloc, f"Sở Số {number}"] for number, bloc in enumerate(blocs))
+    filled = read("units", build_workbook(["Khối", "Tên đơn vị"], *rows))
+    written = list(filter(None, blocs))
+    above = ""
+    for bloc, entry in zip(blocs, filled.rows, strict=True):
+        above = bloc or (above if len(set(written)) == len(written) else "")
+        guesses = [one.guess for one in entry.questions if one.field == "bloc"]
+        assert (entry.values["bloc"], guesses) == (above, [above] if above and not bloc else [])
+
+
+def test_nothing_is_carried_below_a_merged_cell():
+    book = build("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Sở Tư pháp\n|Hội Chữ thập đỏ", "A2:A3")
+    assert pick(read("units", book), "bloc") == ["Khối Một", "Khối Một", ""]
+
+
+def test_a_carried_value_can_be_refused_for_its_rows_alone():
+    book = build("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Hội Chữ thập đỏ")
+    assert pick(read("units", book, bloc={"Khối Một": "-"}), "bloc") == ["Khối Một", ""]
+
+
+@pytest.mark.parametrize(
+    ("text", "kind"),
+    [
+        ("Sở", "department"),
+        ("Xã", "commune"),
+        ("Bệnh viện", "institution"),
+        ("Đoàn thể", "association"),
+        ("Đơn vị sự nghiệp", "institution"),
+    ],
+)
+def test_a_units_kind_is_guessed_from_a_word(text, kind):
+    assert pick(read("units", build(f"Tên đơn vị|Loại\nĐơn vị Một|{text}")), "kind") == [kind]

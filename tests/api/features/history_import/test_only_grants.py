@@ -1,0 +1,163 @@
+"""Only what was granted becomes an earlier award. Any word that is not understood as a grant is a question."""
+
+from random import Random
+
+import pytest
+
+from suyton.adapters.spreadsheets.mapping import TableMapping
+from tests.adapters.spreadsheets.file_builders import build_workbook
+from tests.api.features.history_import.history_lists import (
+    build_book,
+    check_list,
+    list_awards,
+    list_guesses,
+    list_open_questions,
+    list_records,
+)
+
+THREE_COLUMNS = """
+    Họ và tên|Năm|Danh hiệu đăng ký|Danh hiệu đề nghị|Danh hiệu được công nhận
+    Lê Văn An|2021|Chiến sĩ thi đua cấp tỉnh|Chiến sĩ thi đua cơ sở|Lao động tiên tiến
+    Lê Văn Ba|2021|Chiến sĩ thi đua cơ sở|Lao động tiên tiến|Lao động tiên tiến"""
+UNDER_A_TITLE = "{}\nSTT|Họ và tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
+
+
+def test_each_heading_that_is_no_grant_is_asked_about_once(sqlite_database):
+    asked = list_open_questions(check_list(sqlite_database, THREE_COLUMNS))
+    assert asked == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
+    checked = check_list(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in asked}})
+    assert list_awards(checked) == ["An LĐTT 2021", "Ba LĐTT 2021"]
+
+
+def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_database):
+    chosen = TableMapping(columns={"C": "-", "D": "award", "E": "-"})
+    assert list_awards(check_list(sqlite_database, THREE_COLUMNS, tables=(chosen,))) == [
+        "An CSTĐCS 2021",
+        "Ba LĐTT 2021",
+    ]
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG",
+        "Danh sách cá nhân có thành tích trong phòng chống lụt bão đủ tiêu chuẩn khen thưởng",
+        "(Kèm theo Tờ trình số 45/TTr-SYT ngày 10/12/2021)",
+        "DỰ THẢO",
+        "KẾ HOẠCH KHEN THƯỞNG NĂM 2021",
+        "Danh sách Sở Y tế chuyển sang Sở Nội vụ",
+        "Ket qua binh xet thi dua",
+    ],
+)
+def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
+    text = UNDER_A_TITLE.format(title)
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", title)]
+    assert list_awards(check_list(sqlite_database, text, {"remark": {title: "take"}})) == ["An LĐTT 2021"]
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "UBND TỈNH BẮC KẠN¶SỞ GIÁO DỤC VÀ ĐÀO TẠO||CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM¶Độc lập - Tự do - Hạnh phúc",
+        "TRƯỜNG THPT CHỢ ĐỒN||Chợ Đồn, ngày 5 tháng 1 năm 2022",
+        "Phụ lục 2\nBẢNG TỔNG HỢP KẾT QUẢ THI ĐUA, KHEN THƯỞNG CỦA CÁN BỘ, CÔNG CHỨC, VIÊN CHỨC GIAI ĐOẠN 2020 - 2025",
+        "DANH SÁCH CÁ NHÂN CÓ THÀNH TÍCH XUẤT SẮC TRONG CÔNG TÁC PHÒNG, CHỐNG DỊCH ĐÃ ĐƯỢC KHEN THƯỞNG",
+        "Danh sách khen thưởng phong trào thi đua “Cả nước chung tay vì người nghèo”",
+        "(Ban hành kèm theo Quyết định số 12/QĐ-SYT ngày 10/12/2021 của Giám đốc Sở Y tế tỉnh Bắc Kạn)",
+        "(Kèm theo Quyết định số      /QĐ-UBND ngày    tháng    năm 2021 của Chủ tịch UBND tỉnh)",
+        "Theo đề nghị của Giám đốc Sở Nội vụ tại Tờ trình số 45/TTr-SNV",
+        "SỔ THEO DÕI KHEN THƯỞNG\nĐơn vị: Hạt Kiểm lâm Ba Bể",
+        "Danh sach khen thuong cua So Tu phap",
+    ],
+)
+def test_a_letterhead_and_the_title_of_a_grant_need_no_answer(sqlite_database, title):
+    assert list_open_questions(check_list(sqlite_database, UNDER_A_TITLE.format(title))) == []
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        *("Đề nghị tặng Bằng khen", "LĐTT (đang trình)", "LĐTT (mục tiêu)", "Giấy khen (để sang năm sau)"),
+        *("Bằng khen UBND tỉnh đã gửi đi", "UBND tỉnh định công nhận LĐTT", "LĐTT – chỉ tiêu"),
+        "Huân chương Lao động hạng Ba (chờ Trung ương)",
+    ],
+)
+def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
+    checked = check_list(sqlite_database, f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}")
+    assert list_open_questions(checked) == [("award", cell)]
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells", "asked"),
+    [
+        ("Bằng khen UBND tỉnh", "Đề nghị", ("award", "Bằng khen UBND tỉnh → Đề nghị")),
+        ("Danh hiệu", "Đề nghị: LĐTT, Giấy khen", ("remark", "Đề nghị: LĐTT, Giấy khen")),
+        ("Tự xếp loại", "HTXSNV", ("remark", "Tự xếp loại")),
+        ("Tên sáng kiến|Phạm vi", "Sổ điện tử (đang xét)|Cơ sở", ("remark", "Sổ điện tử (đang xét)")),
+        ("Danh hiệu|Số QĐ", "LĐTT|Chờ ký", ("remark", "Chờ ký")),
+        ("Danh hiệu|Số QĐ", "LĐTT|45/TTr-SYT", ("remark", "45/TTr-SYT")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Dự kiến", ("remark", "Dự kiến")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Hồ sơ nằm ở Sở", ("remark", "Hồ sơ nằm ở Sở")),
+        ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
+        ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),
+        ("Danh hiệu|Không đạt", "LĐTT|x", ("remark", "Không đạt: x")),
+    ],
+)
+def test_any_cell_of_a_row_can_put_its_award_in_doubt(sqlite_database, headings, cells, asked):
+    assert asked in list_open_questions(check_list(sqlite_database, f"Họ tên|Năm|{headings}\nLê Văn An|2021|{cells}"))
+
+
+def test_an_empty_outcome_is_asked_about_if_another_row_has_passed(sqlite_database):
+    text = "Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|Đạt\nLê Văn Ba|2021|LĐTT"
+    assert list_awards(check_list(sqlite_database, text, {"remark": {"Kết quả: –": "-"}})) == ["An LĐTT 2021"]
+
+
+@pytest.mark.parametrize(
+    ("granted", "pending", "text"),
+    [("A|Đã được khen", "B|Còn để ngỏ", "Còn để ngỏ"), ("", "Đang đề nghị:", "Đang đề nghị:")],
+)
+def test_a_group_row_puts_only_its_own_rows_in_doubt(sqlite_database, granted, pending, text):
+    lines = "STT|Họ tên|Năm|Danh hiệu", granted, "1|Lê Văn An|2021|LĐTT", pending, "1|Lê Văn Ba|2021|LĐTT"
+    checked = check_list(sqlite_database, "\n".join(filter(None, lines)), {"remark": {text: "-"}})
+    assert list_awards(checked) == ["An LĐTT 2021"]
+
+
+def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_database):
+    table = "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
+    book = build_book(table)
+    book.active.title = "Đăng ký"
+    assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "Đăng ký")]
+    note = "Ghi chú: đây là danh sách dự kiến"
+    assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+
+
+def test_a_word_that_no_list_knows_stops_the_import_wherever_it_stands(sqlite_database):
+    for seed in range(60):
+        random = Random(seed)
+        rows = [
+            [random.choice(("Danh sách khen thưởng", "TỔNG HỢP DANH HIỆU THI ĐUA", "Sở Y tế"))],
+            ["STT", "Họ và tên", "Năm", random.choice(("Danh hiệu", "Hình thức khen thưởng"))],
+            ["I", random.choice(("Cá nhân", "Năm 2021"))],
+            [1, "Lê Văn An", 2021, random.choice(("LĐTT", "Bằng khen UBND tỉnh", "CSTĐ cơ sở"))],
+        ]
+        assert check_list(sqlite_database, build_workbook(*rows)).preview.is_ready, seed
+        row = random.choice(rows)
+        word = random.choice(("nhắm", "ướm thử", "tiềm tàng", "mong", "chốt tạm"))
+        row[-1] = random.choice(("{} {}", "{} ({})", "{} - {}")).format(row[-1], word)
+        asked = list_open_questions(check_list(sqlite_database, build_workbook(*rows)))
+        assert any(word in text for _, text in asked), (seed, rows)
+
+
+def test_the_punctuation_of_a_list_does_not_split_a_record(sqlite_database):
+    cells = "Trường Hoa Sen;|Sở Y tế.", "- Trường Hoa Sen.|Sở Y tế;", "Trường Hoa Sen|Sở Y tế"
+    lines = (f"{one}|{year}|Tập thể lao động xuất sắc" for year, one in enumerate(cells, 2021))
+    checked = check_list(sqlite_database, "\n".join(["Tên tập thể|Đơn vị|Năm|Danh hiệu", *lines]))
+    assert list_records(checked) == ["Trường Hoa Sen|||y-te"]
+
+
+def test_a_workplace_that_is_carried_down_is_a_guess(sqlite_database):
+    checked = check_list(
+        sqlite_database, "Đơn vị|Họ tên|Năm|Danh hiệu\nSở Y tế|Lê Văn An|2021|LĐTT\n|Lê Văn Ba|2021|LĐTT"
+    )
+    assert list_guesses(checked) == [("unit", "Sở Y tế")]
+    assert [row.state for row in checked.preview.tables[0].rows[1:]] == ["ready", "guessed"]

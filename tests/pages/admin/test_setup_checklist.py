@@ -1,0 +1,39 @@
+"""The checklist of a new province asks only for what is missing, and the Chairman sees what only he can do."""
+
+import pytest
+
+from suyton.domain.units.organisation import Unit
+from tests.pages.page_reading import open_page, send_through_review
+from tests.pages.signing_in import open_as
+from tests.support.in_process import build_app, visit
+from tests.support.papers.paper_sources import rendered_papers
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+async def visitor(registrar, tmp_path):
+    async with visit(await build_app(registrar.database, tmp_path / "store", rendered_papers())) as client:
+        yield client
+
+
+async def test_confirming_the_default_letterhead_ticks_it_off(visitor):
+    assert "Tỉnh đã xem và xác nhận" not in (await open_as(visitor, "quan-tri", "/tasks")).words
+    await send_through_review(visitor, (await open_page(visitor, "/provinces/bac-kan/office")).form("enter_office"), {})
+    assert "Tỉnh đã xem và xác nhận" in (await open_page(visitor, "/tasks")).words
+
+
+async def test_a_unit_whose_parent_acts_for_it_needs_no_officer(visitor, registrar):
+    units, hospital = registrar.database.units, Unit("bv", "Bệnh viện Hòa An", "", "bac-kan")
+    units.create_units([hospital], "12/QĐ-UBND", registrar.actor("quan-tri"), "create", registrar.now)
+    assert hospital.name in (await open_as(visitor, "quan-tri", "/tasks")).words
+    units.set_unit_parent("bv", "so-y-te", registrar.actor("quan-tri"), "parent", registrar.now)
+    assert hospital.name not in (await open_page(visitor, "/tasks")).words
+
+
+async def test_the_chairman_is_told_when_no_vice_chairman_may_sign(visitor, registrar):
+    note, accounts = "Chưa có Phó Chủ tịch nào được phân công ký", registrar.database.accounts
+    assert note not in (await open_as(visitor, "chu-tich", "/tasks")).words
+    for assignment in accounts.list_signing_assignments("bac-kan"):
+        accounts.revoke_assignment(assignment.id, registrar.act(registrar.actor("chu-tich"), "Thôi phụ trách"))
+    assert note in (await open_page(visitor, "/tasks")).words
