@@ -26,7 +26,7 @@ def run_by_hand() -> float:
 
 def _played(there: Registrar) -> int:
     """Play a bloc's year in which every unit wins the same award; return the number of awards."""
-    units = there.database.records.get_bloc_year("vhxh", 2023).member_unit_ids
+    units = there.database.case_queries.get_bloc_year("vhxh", 2023).member_unit_ids
     round_, cases = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in units])
     cases = [there.appraise(one) for one in there.report(round_, LEADER, cases)]
 

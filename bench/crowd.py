@@ -188,7 +188,7 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
         connection.execute(f"CREATE DATABASE {name}")
     database = open_test_database(home, f"{cluster.url}/{name}")
     populate(database)
-    province_id = database.records.list_units()[0].province_id
+    province_id = database.case_queries.list_units()[0].province_id
     with Transactions(database.engine).open_write_session() as session:
         for number in range(COMMUNES):
             unit_id, name = f"xa-{number:03}", f"Ủy ban nhân dân xã số {number}"

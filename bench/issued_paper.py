@@ -27,7 +27,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.demo.keys import PASSWORD, build_certificate_path, create_demo_keys_and_ca
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.papers.decision import build_decision_content
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 
 SIGNER, OFFICE_SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
 PAPERS = 9
@@ -76,7 +76,7 @@ class PaperTools:
         self.timed("store", lambda: self._stored(sealed))
 
     def _signed(self, pdf: bytes, holder: str, field: str, at: datetime) -> bytes:
-        return self.signer.sign(pdf, SigningWish(holder, field, at), PASSWORD)
+        return self.signer.sign(pdf, SignatureSpec(holder, field, at), PASSWORD)
 
     def _checked(self, before: bytes, after: bytes, holder: str, field: str) -> None:
         self.checker.check_added(before, after, field, self.prints[holder])

@@ -52,8 +52,8 @@ def report(entries: int = ENTRIES) -> None:
         begin_province(home, cluster, "past") as database,
     ):
         fill(database.engine, entries // ENTRIES_EACH)
-        size = database.order.assign_and_get_last_position()
-        first = _took(database, database.log.sign_checkpoint_if_log_grew, times=0)
+        size = database.audit_order.assign_and_get_last_position()
+        first = _took(database, database.transparency_log.sign_checkpoint_if_log_grew, times=0)
         print(f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
         print(" ".join(f"{name:>15}" for name in EVENINGS))
         for name, query in ASKED.items():
@@ -81,8 +81,8 @@ def _took(database: Database, done: Callable[[], object], times: int = TIMES) ->
 
 
 def _newest(database: Database, on: date | None, **query: Any) -> None:
-    database.records.list_nomination_rows(NominationFilter(on=on, **query), limit=100)
-    database.records.count_cases_by_facet(NominationFilter(on=on, **query), Facet.AWARD)
+    database.case_queries.list_nomination_rows(NominationFilter(on=on, **query), limit=100)
+    database.case_queries.count_cases_by_facet(NominationFilter(on=on, **query), Facet.AWARD)
 
 
 ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
@@ -90,23 +90,23 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
     "what lay with the council": partial(_newest, stages=(NominationStage.IN_COUNCIL,)),
     "one unit": partial(_newest, unit_id="xa-007"),
     "one bloc and year": partial(_newest, bloc_id="vhxh", year=2020),
-    "statistics": lambda database, on: database.records.compute_statistics(
+    "statistics": lambda database, on: database.case_queries.compute_statistics(
         NominationFilter(on=on), end_of_day(on or LAST)
     ),
-    "decisions": lambda database, on: database.records.with_past_day(on).list_decision_rows(DecisionFilter()),
+    "decisions": lambda database, on: database.case_queries.with_past_day(on).list_decision_rows(DecisionFilter()),
 }
 
 
 def _prove(database: Database) -> None:
     """Make a new checkpoint and prove every audit entry of a case, as for a case file."""
     _propose(database)
-    case = database.records.list_nomination_rows(NominationFilter(year=2020), limit=1).items[0]
-    database.log.build_inclusion_proofs([case.chain])
+    case = database.case_queries.list_nomination_rows(NominationFilter(year=2020), limit=1).items[0]
+    database.transparency_log.build_inclusion_proofs([case.chain])
 
 
 OF_THE_ORDER: Mapping[str, Callable[[Database], object]] = {
-    "the feed, 100 events from the middle": lambda database: database.order.list_visible_entries_after(
-        database.order.assign_and_get_last_position() // 2, HistoryFilter(), 100
+    "the feed, 100 events from the middle": lambda database: database.audit_order.list_visible_entries_after(
+        database.audit_order.assign_and_get_last_position() // 2, HistoryFilter(), 100
     ),
     "an act, a checkpoint, and the proof of a case": _prove,
 }

@@ -37,7 +37,7 @@ SITTING_REQUESTS = (of_sitting.EnterPaperCount, of_sitting.ConfirmPaperCount, of
 @router.get("/rounds/{round_id}/paper-count")
 def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
     # As stored, without annulments, because the workflow counts with that.
-    round_ = ctx.container.records.get_round(ctx.get_visible_round(round_id).id)
+    round_ = ctx.container.case_queries.get_round(ctx.get_visible_round(round_id).id)
     ballot = tally = None
     nominations = list_round_nominations(ctx, round_)
     try:
@@ -56,14 +56,14 @@ def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/sittings/{sitting_id}/paper-count")
 def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
-    sitting = ctx.container.records.get_sitting(ctx.get_visible_sitting(sitting_id).id)
+    sitting = ctx.container.case_queries.get_sitting(ctx.get_visible_sitting(sitting_id).id)
     ballot = tally = None
     try:
         of_sitting.ConfirmPaperCount(ctx.actor, "").require_permission(sitting, ctx.now)
-        cases = ctx.container.records.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
+        cases = ctx.container.case_queries.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
         if not cases:
             raise NoCandidates()
-        rulebook = load_sitting_rulebook(ctx.container.records, ctx.container.rulebooks, sitting)
+        rulebook = load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)
         gone = [one.id for one in cases if one.is_closed]
         voting = council_vote.with_paper_ballot(sitting, rulebook, ctx.now, gone)
         ballot = build_council_ballot(voting, rulebook)

@@ -113,7 +113,7 @@ def add_case_creation_route(
     kind: ActClass,
     schema_name: str = "",
     *,
-    service: Callable[[Acts], OpenCase] = lambda acts: acts.openings.open_case,
+    service: Callable[[Acts], OpenCase] = lambda acts: acts.opener.open_case,
     location: str = "/{}",
     name: str = "",
 ) -> None:

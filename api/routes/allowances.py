@@ -13,7 +13,7 @@ from api.services.queries import allowances
 from api.services.queries.allowances import AllowanceStatus, CaseOverAllowance
 from api.services.visibility import get_unredacted_nomination
 from api.web.auth.identity import SignedIn
-from api.web.container import ActsDep, DatabaseDep, RecordsDep, RulebooksDep
+from api.web.container import ActsDep, CaseQueriesDep, DatabaseDep, RulebooksDep
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -40,10 +40,10 @@ _OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _ST
     responses=describe_list(_STATUS, errors.Unknown),
 )
 def list_nomination_allowances(
-    nomination_id: str, visibility: CallerVisibility, records: RecordsDep, database: DatabaseDep, page: OptionalPage
+    nomination_id: str, visibility: CallerVisibility, queries: CaseQueriesDep, database: DatabaseDep, page: OptionalPage
 ) -> Listed[AllowanceStatus]:
     """List the allowances that apply to a nomination, and their use. For its unit and the central offices."""
-    case = get_unredacted_nomination(records, visibility, nomination_id)
+    case = get_unredacted_nomination(queries, visibility, nomination_id)
     return cut_page(allowances.list_case_allowances(database, visibility, case), page)
 
 
@@ -61,11 +61,11 @@ def list_nomination_allowances(
     ),
 )
 def preview_allowances(
-    wanted: Proposal, caller: SignedIn, acts: ActsDep, database: DatabaseDep
+    proposal: Proposal, caller: SignedIn, acts: ActsDep, database: DatabaseDep
 ) -> Listed[AllowanceStatus]:
     """List the allowances that a proposal would use. This changes nothing, and the dossier is optional."""
-    draft = acts.openings.preview_nomination(
-        caller.actor, wanted.to_candidature(), wanted.summary, unsaid=wanted.list_omitted_fields()
+    draft = acts.opener.preview_nomination(
+        caller.actor, proposal.to_candidature(), proposal.summary, omitted_fields=proposal.list_omitted_fields()
     )
     return Listed(items=allowances.list_draft_allowances(database, draft))
 

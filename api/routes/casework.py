@@ -10,7 +10,7 @@ from api.schemas.responses import Listed
 from api.services.queries.casework import CaseworkStatus, CopyHint, get_casework_status, list_copy_hints
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import SignedIn
-from api.web.container import DatabaseDep, RecordsDep
+from api.web.container import CaseQueriesDep, DatabaseDep
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries
@@ -24,8 +24,8 @@ router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=Json
 _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))
 
 
-def _get_case_for_central_office(records: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:
-    case = get_visible_nomination(records, visibility, nomination_id)
+def _get_case_for_central_office(queries: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:
+    case = get_visible_nomination(queries, visibility, nomination_id)
     if not visibility.can_read_whole_province(case.province_id):
         raise errors.OfficerHidden()
     return case
@@ -38,10 +38,10 @@ def _get_case_for_central_office(records: CaseQueries, visibility: Visibility, n
     responses=describe(_EXAMPLE, errors.Unknown, errors.OfficerHidden),
 )
 def get_officer(
-    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, records: RecordsDep, database: DatabaseDep
+    nomination_id: str, caller: SignedIn, visibility: CallerVisibility, queries: CaseQueriesDep, database: DatabaseDep
 ) -> CaseworkStatus:
     """Get the officer who has the dossier. Only for the province's central offices."""
-    case = _get_case_for_central_office(records, visibility, nomination_id)
+    case = _get_case_for_central_office(queries, visibility, nomination_id)
     return get_casework_status(database, case, caller.actor, caller.at)
 
 
@@ -52,11 +52,11 @@ def get_officer(
     responses=describe_list(examples.AUDIT_ENTRY, errors.Unknown, errors.OfficerHidden),
 )
 def list_officer_history(
-    nomination_id: str, visibility: CallerVisibility, records: RecordsDep, page: OptionalPage
+    nomination_id: str, visibility: CallerVisibility, queries: CaseQueriesDep, page: OptionalPage
 ) -> Listed[SealedEntry]:
     """List the audit entries in order. They form their own chain, and leave the nomination's revision as it is."""
-    case = _get_case_for_central_office(records, visibility, nomination_id)
-    return cut_page(records.list_chain_entries(build_casework_chain(case.id), visibility), page)
+    case = _get_case_for_central_office(queries, visibility, nomination_id)
+    return cut_page(queries.list_chain_entries(build_casework_chain(case.id), visibility), page)
 
 
 @router.get(
@@ -69,12 +69,12 @@ def list_possible_copies(
     nomination_id: str,
     caller: SignedIn,
     visibility: CallerVisibility,
-    records: RecordsDep,
+    queries: CaseQueriesDep,
     database: DatabaseDep,
     page: OptionalPage,
 ) -> Listed[CopyHint]:
     """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
-    case = get_visible_nomination(records, visibility, nomination_id)
+    case = get_visible_nomination(queries, visibility, nomination_id)
     return cut_page(list_copy_hints(database, case, visibility, caller.actor, caller.at), page)
 
 

@@ -73,7 +73,7 @@ async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, co
         ApiFault: NotSignedIn, RequestInvalid, or PathNotFound unless the caller may read every
             history.
     """
-    if not await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at):
+    if not await run_in_threadpool(may_read_temporal_histories, container.case_queries, caller.actor, caller.at):
         raise PathNotFound()
     try:
         encrypted = Parse(await request.body(), Payloads())

@@ -20,7 +20,7 @@ router = APIRouter(prefix="/log")
 def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
     container.public_limits.questions.consume_token(get_client_ip(request))
-    found = require_found(container.database.log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
+    found = require_found(container.database.transparency_log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": CACHE_BRIEFLY})
 
 
@@ -28,7 +28,7 @@ def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
 def get_log_tile(path: str, request: Request, container: AppContainer) -> Response:
     """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
     container.public_limits.tiles.consume_token(get_client_ip(request))
-    log, is_entries = container.database.log, path.startswith("entries/")
+    log, is_entries = container.database.transparency_log, path.startswith("entries/")
     try:
         level, index, width = parse_tile_path(path.replace("entries/", "0/", 1) if is_entries else path)
     except ProofFault as error:

@@ -12,7 +12,7 @@ from api.schemas.responses import NominationShown, TaskShown
 from api.services.queries.next_steps import NextStep, list_steps_of_caller
 from api.web.act_links import ActLink, ActLinks, Links
 from api.web.auth.identity import SignedIn
-from api.web.container import RecordsDep
+from api.web.container import CaseQueriesDep
 from suyton.adapters.persistence.case_queries import StoredCase
 from suyton.domain.decision.decision import Decision
 from suyton.domain.round.bloc_round import BlocRound
@@ -57,7 +57,7 @@ class NextActs:
     """Finds the acts that the caller can do next on a case."""
 
     caller: SignedIn
-    records: RecordsDep
+    records: CaseQueriesDep
     visibility: CallerVisibility
     links: Links
     on: AsOf
@@ -70,10 +70,10 @@ class NextActs:
 
 
 async def _get_next_acts(
-    caller: SignedIn, records: RecordsDep, visibility: CallerVisibility, links: Links, on: AsOf
+    caller: SignedIn, queries: CaseQueriesDep, visibility: CallerVisibility, links: Links, on: AsOf
 ) -> NextActs:
     # Async, so that FastAPI does not run it in the thread pool.
-    return NextActs(caller, records, visibility, links, on)
+    return NextActs(caller, queries, visibility, links, on)
 
 
 NextActsDep = Annotated[NextActs, Depends(_get_next_acts)]

@@ -75,18 +75,18 @@ class SummaryBuilder:
     ) -> None:
         self._container, self._visibility, self._now = container, visibility, caller.at
         self._reader = Reader(caller.actor, caller.at, visibility)
-        self._case = get_visible_nomination(container.records, visibility, nomination_id)
+        self._case = get_visible_nomination(container.case_queries, visibility, nomination_id)
         self._is_own = caller.actor.holds(Role.UNIT_OFFICER, self._case.unit_id, caller.at)
         self._wording, self._language = container.wording, language
         self._label = partial(container.wording.get_label, language)
         self._names = DisplayNames(
-            container.records, container.database.accounts, caller.today_in_vietnam, partial(self._label, "role")
+            container.case_queries, container.database.accounts, caller.today_in_vietnam, partial(self._label, "role")
         )
 
     def build(self) -> NominationSummary:
         case, container, visibility = self._case, self._container, self._visibility
         (summary,) = load_summaries_for_today(container.database, container.rulebooks, self._reader, [case]).values()
-        round_ = find_readable_round(container.records, visibility, case)
+        round_ = find_readable_round(container.case_queries, visibility, case)
         is_off_ballot = round_ is not None and has_missed_ballot(round_, case)
         expected_by, forecast = self._forecast_decision() if self._is_own and not is_off_ballot else (None, None)
         votes = {one.body is Station.BLOC: self._build_vote(one) for one in summary.votes}
@@ -127,11 +127,11 @@ class SummaryBuilder:
         return (": ".join(line) for line in summary_text.list_warning_lines(self._wording, self._language, summary))
 
     def _list_awaited(self) -> Iterator[AwaitedAction]:
-        records = self._container.records
-        tasks = list_nomination_and_parent_tasks(records, self._case, self._visibility)
+        queries = self._container.case_queries
+        tasks = list_nomination_and_parent_tasks(queries, self._case, self._visibility)
         if self._is_own:
             tasks = drop_tasks_of_other_units(tasks, self._case.unit_id) or tasks
-        for one in group_pending_tasks(tasks, self._names, DeadlineSources(records, self._container.rulebooks)):
+        for one in group_pending_tasks(tasks, self._names, DeadlineSources(queries, self._container.rulebooks)):
             yield AwaitedAction(
                 action=one.act,
                 action_name=summary_text.get_task_label(self._wording, self._language, one.act),

@@ -18,7 +18,7 @@ from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.act_links import Links
 from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
-from api.web.container import AppContainer, Container, DatabaseDep, RecordsDep, RulebooksDep, get_app_container
+from api.web.container import AppContainer, CaseQueriesDep, Container, DatabaseDep, RulebooksDep, get_app_container
 from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
@@ -150,11 +150,11 @@ work_router = APIRouter(tags=["work"], route_class=JsonRoute)
 
 @work_router.get("/tasks", name="tasks", summary="My tasks", responses=describe_list(examples.TASK))
 def list_own_tasks(
-    caller: SignedIn, records: RecordsDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
+    caller: SignedIn, queries: CaseQueriesDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
 ) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
-    found = {one.task: one.agencies for one in records.list_todos(caller.actor, caller.at)}
-    dues = DeadlineSources(records, rulebooks)
+    found = {one.task: one.agencies for one in queries.list_todos(caller.actor, caller.at)}
+    dues = DeadlineSources(queries, rulebooks)
     return cut_page(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
 
 
@@ -170,16 +170,16 @@ def list_own_recent_acts(caller: SignedIn, database: DatabaseDep) -> tuple[Recen
 
 
 @work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
-def list_own_notices(caller: SignedIn, records: RecordsDep, page: RequestedPage) -> Listed[Notice]:
+def list_own_notices(caller: SignedIn, queries: CaseQueriesDep, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
-    found = records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
+    found = queries.list_notices(caller.actor, caller.at, page.cursor, page.limit)
     return Listed.from_page(found)
 
 
 def build_audit_filter(
     request: Request,
     visibility: CallerVisibility,
-    records: RecordsDep,
+    queries: CaseQueriesDep,
     noun: str = "",
     chain: str = "",
     nomination_id: Annotated[str, Query(description="Short for `chain=nomination:…`.")] = "",
@@ -211,14 +211,14 @@ def build_audit_filter(
         signer_id=signer_id,
         visible_to=visibility,
     )
-    return narrow_to_case(records, filters, "chain", chain, nomination_id)
+    return narrow_to_case(queries, filters, "chain", chain, nomination_id)
 
 
 @work_router.get(
     "/history", name="history", summary="Search the audit log", responses=describe_list(examples.AUDIT_ENTRY)
 )
 def search_audit_log(
-    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], records: RecordsDep, page: RequestedPage
+    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], queries: CaseQueriesDep, page: RequestedPage
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
@@ -226,4 +226,4 @@ def search_audit_log(
     signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
     names the signer of such an entry.
     """
-    return Listed.from_page(records.list_audit_entries(filters, page.cursor, page.limit))
+    return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))

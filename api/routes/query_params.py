@@ -11,7 +11,7 @@ from api.schemas.fields import Year
 from api.services.visibility import compute_visibility, get_user_province_id, may_read_decision, may_read_nomination
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn, get_client_ip
-from api.web.container import AppContainer, RecordsDep, RulebooksDep
+from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.history.queries import HistoryFilter
@@ -19,10 +19,10 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import has_day_ended
 
 
-async def get_caller_visibility(caller: SignedIn, records: RecordsDep) -> Visibility:
+async def get_caller_visibility(caller: SignedIn, queries: CaseQueriesDep) -> Visibility:
     if caller.visibility is not None:
         return caller.visibility
-    return await run_in_threadpool(compute_visibility, records, caller.actor, caller.at)
+    return await run_in_threadpool(compute_visibility, queries, caller.actor, caller.at)
 
 
 async def parse_past_day(
@@ -39,19 +39,19 @@ async def parse_past_day(
 AsOf = Annotated[date | None, Depends(parse_past_day)]
 
 
-async def get_records_as_of(records: RecordsDep, on: AsOf) -> CaseQueries:
-    return records.with_past_day(on)
+async def get_records_as_of(queries: CaseQueriesDep, on: AsOf) -> CaseQueries:
+    return queries.with_past_day(on)
 
 
-def get_caller_province_id(caller: SignedIn, records: RecordsDep) -> str:
-    return get_user_province_id(records, caller.actor, caller.at)
+def get_caller_province_id(caller: SignedIn, queries: CaseQueriesDep) -> str:
+    return get_user_province_id(queries, caller.actor, caller.at)
 
 
 def narrow_to_case(
-    records: CaseQueries, filters: HistoryFilter, name: str, case: str, nomination_id: str
+    queries: CaseQueries, filters: HistoryFilter, name: str, case: str, nomination_id: str
 ) -> HistoryFilter:
     """Narrow the audit log to a case, which the parameter `name` or `nomination_id` gives with or without its type."""
-    chain = case if not case or ":" in case else records.find_chain_by_id(case)
+    chain = case if not case or ":" in case else queries.find_chain_by_id(case)
     if nomination_id:
         own = f"nomination:{nomination_id.removeprefix('nomination:')}"
         if chain not in {"", own}:
@@ -61,10 +61,10 @@ def narrow_to_case(
     if chain and not case_id:
         raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id" if nomination_id else name)
     if visibility and visibility.agency_ids and case_type == "nomination":
-        found = records.find_nominations_by_id([case_id]).values()
+        found = queries.find_nominations_by_id([case_id]).values()
         filters = replace(filters, is_chain_readable=any(may_read_nomination(visibility, one) for one in found))
     if visibility and case_type == "decision":
-        decisions = records.find_decisions_by_id([case_id]).values()
+        decisions = queries.find_decisions_by_id([case_id]).values()
         filters = replace(filters, is_chain_readable=any(may_read_decision(visibility, one) for one in decisions))
     return replace(filters, chain=chain)
 

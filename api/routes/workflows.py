@@ -55,7 +55,7 @@ class WorkflowShown:
     """Whether Temporal has no such workflow or its query failed, so that ``status`` was read from the database."""
 
 
-async def describe_case_workflow(client: Client, records: CaseQueries, case: StoredCase) -> WorkflowShown:
+async def describe_case_workflow(client: Client, queries: CaseQueries, case: StoredCase) -> WorkflowShown:
     """Query the workflow's status, or else read it from the database; raise TemporalUnavailable if Temporal is unavailable."""
     handle = client.get_workflow_handle(case.chain)
     shown = WorkflowShown(case.chain)
@@ -67,7 +67,7 @@ async def describe_case_workflow(client: Client, records: CaseQueries, case: Sto
             case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time
         )
         return replace(shown, status=await handle.query(CaseWorkflow.status, rpc_timeout=RPC_LIMIT))
-    return replace(shown, status=await run_in_threadpool(read_stored_status, records, case), is_from_database=True)
+    return replace(shown, status=await run_in_threadpool(read_stored_status, queries, case), is_from_database=True)
 
 
 _CHAIN = examples.NOMINATION.chain
@@ -104,9 +104,11 @@ def _add_workflow_status_route(case_type: str, find_case: Callable[[CaseQueries,
         container: AppContainer,
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
-        case = await run_in_threadpool(find_case, container.records, visibility, case_id)
-        workflow = await describe_case_workflow(container.client, container.records, case)
-        is_auditor = await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at)
+        case = await run_in_threadpool(find_case, container.case_queries, visibility, case_id)
+        workflow = await describe_case_workflow(container.client, container.case_queries, case)
+        is_auditor = await run_in_threadpool(
+            may_read_temporal_histories, container.case_queries, caller.actor, caller.at
+        )
         if is_auditor and workflow.run_id and (url := container.build_workflow_url(case.chain)):
             return replace(workflow, temporal_url=url)
         return workflow

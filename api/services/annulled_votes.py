@@ -11,10 +11,10 @@ from suyton.domain.sitting.state import Sitting
 VotersT = TypeVar("VotersT", BlocRound, Sitting)
 
 
-def mark_annulled_results(records: CaseQueries, case: VotersT) -> VotersT:
+def mark_annulled_results(queries: CaseQueries, case: VotersT) -> VotersT:
     """Return the case for display. Only one with a count from paper costs a query."""
     if case.tally is None or not case.paper_counts:
         return case
     chains = [f"nomination:{line.nomination_id}" for line in case.tally.lines]
-    entries = records.map_entries_by_chain(chains, ANNULMENT_HISTORY_TAGS)
+    entries = queries.map_entries_by_chain(chains, ANNULMENT_HISTORY_TAGS)
     return replace(case, tally=mark_annulled_lines(case.tally, case.paper_counts, case.chain, entries))

@@ -26,7 +26,7 @@ def refresh_award_labels(wording: Wording, database: Database, rulebooks: Rulebo
     with _refreshing:  # or else an older reading could replace a newer one
         common = _collect_names(rulebooks.packs())
         own: _Names = {}
-        for province in database.records.list_provinces():
+        for province in database.case_queries.list_provinces():
             for key, names in _collect_names(rulebooks.in_force(province.id).packs()).items():
                 if names != common.get(key):
                     own[key] = names if own.get(key, names) == names else common.get(key, names)

@@ -79,36 +79,36 @@ class FileAccess:
     def __init__(self, store: DocumentStore, database: Database) -> None:
         self._store = store
         self._database = database
-        self._records = database.records
+        self._queries = database.case_queries
         self._scans = ScanReader(store)
 
     def can_read_file(self, actor: Actor, sha256: str, at: datetime) -> bool:
-        uploads = self._database.handed_in
+        uploads = self._database.uploads
         if uploads.was_uploaded_by(sha256, actor.account_id):
             return True
-        visibility = compute_visibility(self._records, actor, at)
+        visibility = compute_visibility(self._queries, actor, at)
         chains = uploads.list_referring_chains(sha256)
         if visibility.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True
         return any(self._is_file_visible_in_case(chain, visibility, sha256) for chain in chains) or any(
             visibility.can_read_whole_province(decision.province_id)
             or (may_read_decision(visibility, decision) and _refers_to_file(decision, sha256))
-            for _, decision in self._records.list_decisions_with_file(sha256)
+            for _, decision in self._queries.list_decisions_with_file(sha256)
         )
 
     def _is_file_visible_in_case(self, chain: str, visibility: Visibility, sha256: str) -> bool:
         case_type, _, subject = chain.partition(":")
         if case_type == "exemplar":
             query = HistoryFilter(chain=chain, visible_to=visibility)
-            return _refers_to_file(tuple(iterate_all_items(partial(self._records.list_audit_entries, query))), sha256)
+            return _refers_to_file(tuple(iterate_all_items(partial(self._queries.list_audit_entries, query))), sha256)
         if not may_read_case(self._database, visibility, chain):
             return False
         if case_type == "nomination":
-            case = get_visible_nomination(self._records, visibility, subject)
+            case = get_visible_nomination(self._queries, visibility, subject)
             return _refers_to_file(case, sha256) or _refers_to_file(
-                self._records.list_chain_entries(chain, visibility), sha256
+                self._queries.list_chain_entries(chain, visibility), sha256
             )
-        return case_type != "decision" or _refers_to_file(self._records.list_chain_entries(chain, visibility), sha256)
+        return case_type != "decision" or _refers_to_file(self._queries.list_chain_entries(chain, visibility), sha256)
 
     def open_file_for_user(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
         """Open a stored file; raise Unknown both if it does not exist and if the user may not read it.
@@ -116,7 +116,7 @@ class FileAccess:
         Raises DocumentMissing, DocumentDamaged or StoreUnavailable if the store cannot deliver it.
         """
         check_visible(self.can_read_file(actor, sha256, at), "document", sha256[:64])
-        for chain in self._database.handed_in.list_referring_chains(sha256):
+        for chain in self._database.uploads.list_referring_chains(sha256):
             if chain.startswith("subject:"):
                 file = self._database.subject_records.file(chain.removeprefix("subject:"))
                 proven = tuple(one for one in file.facts if one.evidence == sha256)
@@ -126,7 +126,7 @@ class FileAccess:
     def check_may_attach(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:
         """Raise DocumentMissing unless each file is stored and readable by the user, as attaching shares it."""
         now, hashes = datetime.now(UTC), [paper.sha256 for paper in papers]
-        own = self._database.handed_in.filter_uploaded_by(hashes, actor.account_id) if hashes else ()
+        own = self._database.uploads.filter_uploaded_by(hashes, actor.account_id) if hashes else ()
         for one in hashes:
             if not (self._store.has(one) and (one in own or self.can_read_file(actor, one, now))):
                 raise DocumentMissing(sha256=one)
@@ -140,7 +140,7 @@ class FileAccess:
         scan = self._scans.read_scan(files)
         if scan.document.sha256 != files[0].sha256:
             pdf, now = scan.document, datetime.now(UTC)
-            self._database.handed_in.record_upload(pdf, actor.account_id, pdf.name, now)
+            self._database.uploads.record_upload(pdf, actor.account_id, pdf.name, now)
         return scan
 
 
@@ -153,10 +153,10 @@ def _refers_to_file(value: object, sha256: str) -> bool:
 
 
 def open_decision_pdf(
-    records: CaseQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
+    queries: CaseQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
 ) -> BinaryIO:
     """Open that stage's PDF; raise Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreUnavailable."""
-    decision = get_visible_decision(records, visibility, decision_id)
+    decision = get_visible_decision(queries, visibility, decision_id)
     document = map_files_by_stage(decision)[stage]
     if document is None:
         raise DocumentNotPrepared(title=decision.title)
@@ -183,25 +183,25 @@ class CheckedFile:
 
 
 def find_inclusion_proof(database: Database, paper_status: PaperStanding) -> Proof | None:
-    decision = database.records.find_issued_decision_by_code(paper_status.code)
+    decision = database.case_queries.find_issued_decision_by_code(paper_status.code)
     if decision is None or decision.signed_paper is None:
         return None
-    return database.log.proof(decision.chain, decision.signed_paper.sha256)
+    return database.transparency_log.proof(decision.chain, decision.signed_paper.sha256)
 
 
 def find_signature_log_entry(database: Database, paper_status: PaperStanding) -> LoggedEntry | None:
     """Find the paper's transparency log entry; None if there is no log or no valid proof."""
     with suppress(ProofFault):
         if proof := find_inclusion_proof(database, paper_status):
-            return database.log.verify_inclusion_proof(proof)
+            return database.transparency_log.verify_inclusion_proof(proof)
     return None
 
 
-def find_paper_status_by_code(records: CaseQueries, typed_code: str) -> PaperStanding | None:
+def find_paper_status_by_code(queries: CaseQueries, typed_code: str) -> PaperStanding | None:
     """Look up a paper by its printed code; None if the code is unknown or the paper is not issued."""
     code = parse_lookup_code(typed_code)
-    decision = records.find_issued_decision_by_code(code) if code else None
-    return _build_paper_status(records, decision) if decision else None
+    decision = queries.find_issued_decision_by_code(code) if code else None
+    return _build_paper_status(queries, decision) if decision else None
 
 
 class PublicFileVerifier:
@@ -229,11 +229,11 @@ def verify_and_look_up_pdf(database: Database, examiner: SandboxedExaminer, cont
         file_hash = _copy_and_hash(content, temporary.file)
         temporary.flush()
         examination = replace(examiner.examine_signatures(Path(temporary.name)), sha256=file_hash)
-    records, log_entry = database.records, _find_entry_by_embedded_proof(database, examination)
+    queries, log_entry = database.case_queries, _find_entry_by_embedded_proof(database, examination)
     # Report only issued decisions: the public must not learn of drafts.
     checked = CheckedFile(examination, stood=log_entry)
-    for stage, decision in records.list_decisions_with_file(file_hash):
-        standing = _build_paper_status(records, decision)
+    for stage, decision in queries.list_decisions_with_file(file_hash):
+        standing = _build_paper_status(queries, decision)
         if stage is PaperStage.ISSUED and (standing is None or standing.sha256 != file_hash):
             checked = replace(checked, standing=standing, is_replaced=True)
         elif standing is not None:
@@ -245,12 +245,12 @@ def _find_entry_by_embedded_proof(database: Database, examination: Examination) 
     with suppress(ProofFault):
         proof = Proof.parse_unverified(examination.proof)
         if proof.refers_to_file({one.sha256 for one in examination.signatures}):
-            return database.log.verify_inclusion_proof(proof)
+            return database.transparency_log.verify_inclusion_proof(proof)
     return None
 
 
-def _build_paper_status(records: CaseQueries, decision: Decision) -> PaperStanding | None:
-    return build_public_decision_status(decision, records.list_decision_changes(decision.id))
+def _build_paper_status(queries: CaseQueries, decision: Decision) -> PaperStanding | None:
+    return build_public_decision_status(decision, queries.list_decision_changes(decision.id))
 
 
 def _copy_and_hash(content: BinaryIO, target: IO[bytes]) -> str:

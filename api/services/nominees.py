@@ -40,10 +40,10 @@ class TypedNominee:
     """Whether an empty address means the unit itself, rather than that nobody said."""
 
     def to_identity(self) -> SubjectIdentity:
-        said = self.candidature
-        workplace = said.workplace or ("" if self.states_workplace or said.home_unit_id else None)
+        typed = self.candidature
+        workplace = typed.workplace or ("" if self.states_workplace or typed.home_unit_id else None)
         return SubjectIdentity(
-            said.record_unit_id, said.subject_kind, said.subject_name, workplace, said.birth, said.staff_number
+            typed.record_unit_id, typed.subject_kind, typed.subject_name, workplace, typed.birth, typed.staff_number
         )
 
 
@@ -99,11 +99,11 @@ class NomineeFinder:
 
     @cached_property
     def _province(self) -> Province:
-        return self._database.records.get_province_of_unit(self.unit_id)
+        return self._database.case_queries.get_province_of_unit(self.unit_id)
 
     @cached_property
     def _unit_names(self) -> KnownNames:
-        unit_ids = self._database.records.list_administered_units(self._province.id)
+        unit_ids = self._database.case_queries.list_administered_units(self._province.id)
         units = map(self._units.get_history, (self.unit_id, *unit_ids))
         return KnownNames(
             {unit.unit_id: filter(None, unit.all_names) for unit in units if unit.is_active_on(self._today)}
@@ -121,9 +121,9 @@ class NomineeFinder:
 
     def remember(self, candidature: Candidature) -> None:
         """Add what a row of a list says to its record in memory, so that later rows are compared with it."""
-        said = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
-        known = self._candidates.by_id.get(candidature.subject_id) or replace(said, id=candidature.subject_id)
-        birth, number = max(known.birth, said.birth, key=len), known.staff_number or said.staff_number
+        typed = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
+        known = self._candidates.by_id.get(candidature.subject_id) or replace(typed, id=candidature.subject_id)
+        birth, number = max(known.birth, typed.birth, key=len), known.staff_number or typed.staff_number
         self._candidates.add(replace(known, birth=birth, staff_number=number))
 
     def find(self, nominee: TypedNominee) -> NomineeMatch:

@@ -10,22 +10,22 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.parents import limit_actor_to_round, limit_request_to_round
 
 
-def limit_actor_to_case(records: CaseQueries, actor: Actor, case: object, at: datetime) -> Actor:
+def limit_actor_to_case(queries: CaseQueries, actor: Actor, case: object, at: datetime) -> Actor:
     """Return the actor with only the roles that count on this case."""
-    if actor.has_inherited_roles and (round_ := _find_round(records, case)):
+    if actor.has_inherited_roles and (round_ := _find_round(queries, case)):
         return limit_actor_to_round(actor, round_, at)
     return actor
 
 
-def limit_request_to_case(records: CaseQueries, request: RequestT, case: object, at: datetime) -> RequestT:
+def limit_request_to_case(queries: CaseQueries, request: RequestT, case: object, at: datetime) -> RequestT:
     """Return the request with only the roles that count on this case; raise ParentInSameRound if none is left."""
     may_be_limited = request.actor.has_inherited_roles
-    if may_be_limited and isinstance(case, BlocRound | Nomination) and (round_ := _find_round(records, case)):
+    if may_be_limited and isinstance(case, BlocRound | Nomination) and (round_ := _find_round(queries, case)):
         return limit_request_to_round(request, case, round_, at)
     return request
 
 
-def _find_round(records: CaseQueries, case: object) -> BlocRound | None:
+def _find_round(queries: CaseQueries, case: object) -> BlocRound | None:
     if isinstance(case, Nomination) and case.round_id:
-        return records.get_round(case.round_id)
+        return queries.get_round(case.round_id)
     return case if isinstance(case, BlocRound) else None

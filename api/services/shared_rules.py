@@ -16,27 +16,27 @@ def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[C
     return [CaseRules(rulebooks.of(one), one.award_id, one.subject_kind) for one in cases]
 
 
-def list_agenda_rules(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
+def list_agenda_rules(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
     """List the rules of one item for each award."""
     ids = _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
-    cases = records.find_nominations_by_id(ids)
+    cases = queries.find_nominations_by_id(ids)
     return list_case_rules(rulebooks, (cases[one] for one in ids))
 
 
-def load_sitting_rulebook(records: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
+def load_sitting_rulebook(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
     """Load the rules of a sitting's items or, if all were withdrawn, of those that it had."""
-    rules = list_agenda_rules(records, rulebooks, sitting)
+    rules = list_agenda_rules(queries, rulebooks, sitting)
     return sharing.build_sitting_rulebook(
-        rules or list_case_rules(rulebooks, map(records.get_nomination, sitting.numbers))
+        rules or list_case_rules(rulebooks, map(queries.get_nomination, sitting.numbers))
     )
 
 
 def load_decision_rulebooks(
-    records: CaseQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
+    queries: CaseQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
 ) -> Mapping[str, Rulebook]:
     """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
     ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
-    cases = records.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
+    cases = queries.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
     return {
         one.id: _build_decision_rulebook(rulebooks, one, (cases[id_] for id_ in ids[one.id]))
         for one in decisions
@@ -44,8 +44,8 @@ def load_decision_rulebooks(
     }
 
 
-def load_decision_rulebook(records: CaseQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
-    cases = map(records.get_nomination, _list_first_recipient_of_each_kind(decision))
+def load_decision_rulebook(queries: CaseQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
+    cases = map(queries.get_nomination, _list_first_recipient_of_each_kind(decision))
     return _build_decision_rulebook(rulebooks, decision, cases)
 
 

@@ -54,14 +54,16 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
     """Identify the achievement among the unit's deeds and the movements, and take omitted dates from it."""
     if not (candidature.achievement_id or candidature.achievement_name):
         return candidature
-    return match_or_create_achievement_id(candidature, database.records.list_unit_achievements(candidature.unit_id))
+    return match_or_create_achievement_id(
+        candidature, database.case_queries.list_unit_achievements(candidature.unit_id)
+    )
 
 
 def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
     """Skip the ids of cases that were cancelled for the office's error, or are for another period of the year."""
     as_released = replace(candidature, keeps_long_id=True)
     id_, long_id = candidature.nomination_id, as_released.nomination_id
-    found = database.records.find_nominations_by_id([id_, long_id])
+    found = database.case_queries.find_nominations_by_id([id_, long_id])
     stored = found.get(id_) or found.get(long_id)
     if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
         return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1, keeps_long_id=False))
@@ -72,11 +74,11 @@ def check_movement_and_year(database: Database, candidature: Candidature, rule: 
     """Check that neither the movement's name nor the year takes the proposal out of its allowances."""
     is_for_movement = candidature.kind is CommendationKind.MOVEMENT
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
-        records, movements = database.records, database.movements.list_movements()
+        queries, movements = database.case_queries, database.movements.list_movements()
         own_ids = {
             id_
             for id_ in {one.province_id for one in movements}
-            if records.get_province(id_).id == records.get_province_of_unit(candidature.unit_id).id
+            if queries.get_province(id_).id == queries.get_province_of_unit(candidature.unit_id).id
         }
         check_movement_identified(candidature, [one for one in movements if one.province_id in own_ids])
     check_year_follows_achievement(candidature, rule, today)

@@ -73,14 +73,14 @@ def get_staff_province_id(provinces: Iterable[Province], actor: Actor, at: datet
     return require_found(next(found, None), "province", "")
 
 
-def get_user_province_id(records: CaseQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()) -> str:
+def get_user_province_id(queries: CaseQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()) -> str:
     """Return the province where the user works, whose rules apply. Pass provinces already loaded as ``known``."""
-    active = [one for one in known or records.list_provinces() if not one.merged_into]
+    active = [one for one in known or queries.list_provinces() if not one.merged_into]
     if len(active) > 1:
         with suppress(Unknown):
             return get_staff_province_id(active, actor, at)
         for unit in (*actor.scopes(Role.UNIT_OFFICER, at), *actor.scopes(Role.AGENCY_OFFICER, at)):
-            return records.get_province_of_unit(unit).id
+            return queries.get_province_of_unit(unit).id
     return active[0].id if active else ""
 
 
@@ -98,7 +98,7 @@ def check_may_view_person(provinces: Iterable[Province], actor: Actor, person: P
 def load_colleague_as_actor(database: Database, actor: Actor, account_id: str, at: datetime) -> Actor:
     """Load an account of the actor's province; raise Unknown for any other, to hide that it exists."""
     person = database.people.get_person(account_id)
-    check_may_view_person(database.records.list_provinces(), actor, person, at)
+    check_may_view_person(database.case_queries.list_provinces(), actor, person, at)
     return database.accounts.get_actor(account_id)
 
 
@@ -106,19 +106,19 @@ def check_administers_account(actor: Actor, person: Person, at: datetime) -> Non
     check_visible(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
 
-def may_read_temporal_histories(records: CaseQueries, actor: Actor, at: datetime) -> bool:
+def may_read_temporal_histories(queries: CaseQueries, actor: Actor, at: datetime) -> bool:
     """Return whether the user is an auditor of every province."""
-    return {one.id for one in records.list_provinces()} <= set(actor.scopes(Role.AUDITOR, at))
+    return {one.id for one in queries.list_provinces()} <= set(actor.scopes(Role.AUDITOR, at))
 
 
 def compute_visibility(
-    records: CaseQueries,
+    queries: CaseQueries,
     actor: Actor,
     at: datetime,
     get_provinces: Callable[[], Collection[Province]] | None = None,
 ) -> Visibility:
     central = {scope for role in CENTRAL_ROLES for scope in actor.scopes(role, at)}
-    all_provinces = (get_provinces or records.list_provinces)() if central else ()
+    all_provinces = (get_provinces or queries.list_provinces)() if central else ()
     provinces = [one.id for one in all_provinces if central.intersection(one.province_level_scope_ids)]
     if central and len(provinces) == len(all_provinces):
         return Visibility(everything=True)
@@ -127,9 +127,9 @@ def compute_visibility(
     rounds = {build_round_id(bloc_id, int(year)) for bloc_id, _, year in led if year.isdecimal()}
     led_always = {bloc_id for bloc_id, _, year in led if not year}
     if units or led_always:
-        rounds |= records.list_round_ids_of_units_or_blocs(units, led_always)
+        rounds |= queries.list_round_ids_of_units_or_blocs(units, led_always)
     if provinces:
-        units |= records.list_unit_ids(provinces)
+        units |= queries.list_unit_ids(provinces)
     agencies = actor.scopes(Role.AGENCY_OFFICER, at)
     return Visibility(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces)))
 
@@ -159,17 +159,17 @@ def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nominat
 
 
 def get_visible_nomination(
-    records: CaseQueries, visibility: Visibility, nomination_id: str, on: date | None = None
+    queries: CaseQueries, visibility: Visibility, nomination_id: str, on: date | None = None
 ) -> Nomination:
     """Load a redacted nomination, now or at the end of day `on`; raise Unknown unless it is readable today."""
-    found = records.get_nomination(nomination_id)
+    found = queries.get_nomination(nomination_id)
     check_visible(may_read_nomination(visibility, found), "nomination", nomination_id)
-    return redact_nomination(visibility, records.get_nomination_as_of(nomination_id, on) if on else found)
+    return redact_nomination(visibility, queries.get_nomination_as_of(nomination_id, on) if on else found)
 
 
-def get_unredacted_nomination(records: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:
+def get_unredacted_nomination(queries: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:
     """Load a nomination unredacted; raise Unknown unless the user may read its unit's data."""
-    found = records.get_nomination(nomination_id)
+    found = queries.get_nomination(nomination_id)
     check_visible(may_read_unit_data(visibility, found.unit_id), "nomination", nomination_id)
     return found
 
@@ -182,54 +182,54 @@ def may_read_sitting(visibility: Visibility, sitting: Sitting) -> bool:
     return visibility.can_read_whole_province(sitting.province_id)
 
 
-def get_visible_round(records: CaseQueries, visibility: Visibility, round_id: str) -> BlocRound:
-    found = records.get_round(round_id)
+def get_visible_round(queries: CaseQueries, visibility: Visibility, round_id: str) -> BlocRound:
+    found = queries.get_round(round_id)
     check_visible(may_read_round(visibility, found), "round", round_id)
-    return mark_annulled_results(records, found)
+    return mark_annulled_results(queries, found)
 
 
-def get_visible_sitting(records: CaseQueries, visibility: Visibility, sitting_id: str) -> Sitting:
-    found = records.get_sitting(sitting_id)
+def get_visible_sitting(queries: CaseQueries, visibility: Visibility, sitting_id: str) -> Sitting:
+    found = queries.get_sitting(sitting_id)
     check_visible(may_read_sitting(visibility, found), "sitting", sitting_id)
-    return mark_annulled_results(records, found)
+    return mark_annulled_results(queries, found)
 
 
-def get_visible_decision(records: CaseQueries, visibility: Visibility, decision_id: str) -> Decision:
+def get_visible_decision(queries: CaseQueries, visibility: Visibility, decision_id: str) -> Decision:
     """Load a decision redacted for the user; raise Unknown if it is missing or hidden."""
-    found = records.get_decision(decision_id, visibility)
+    found = queries.get_decision(decision_id, visibility)
     check_visible(may_read_decision(visibility, found), "decision", decision_id)
     return found
 
 
-def may_read_ballot(records: CaseQueries, visibility: Visibility, owner: str) -> bool:
+def may_read_ballot(queries: CaseQueries, visibility: Visibility, owner: str) -> bool:
     """Return whether the user may read `owner`, the ballot's round or sitting."""
     case_type, _, subject = owner.partition(":")
     if case_type == "round":
-        return may_read_round(visibility, records.get_round(subject))
-    return may_read_sitting(visibility, records.get_sitting(subject))
+        return may_read_round(visibility, queries.get_round(subject))
+    return may_read_sitting(visibility, queries.get_sitting(subject))
 
 
-def get_visible_ballot(records: CaseQueries, visibility: Visibility, ballot_id: str) -> BallotView:
+def get_visible_ballot(queries: CaseQueries, visibility: Visibility, ballot_id: str) -> BallotView:
     """Load a ballot; raise Unknown if it is missing or hidden, and Unsettled while it is being created."""
     try:
-        view = records.get_ballot_view(ballot_id)
+        view = queries.get_ballot_view(ballot_id)
     except Unknown:
-        _raise_if_ballot_still_opening(records, visibility, ballot_id)
+        _raise_if_ballot_still_opening(queries, visibility, ballot_id)
         raise
-    check_visible(may_read_ballot(records, visibility, view.ballot.owner), "ballot", ballot_id)
+    check_visible(may_read_ballot(queries, visibility, view.ballot.owner), "ballot", ballot_id)
     return view
 
 
-def _raise_if_ballot_still_opening(records: CaseQueries, visibility: Visibility, ballot_id: str) -> None:
+def _raise_if_ballot_still_opening(queries: CaseQueries, visibility: Visibility, ballot_id: str) -> None:
     """Raise Unsettled if a round or sitting names this ballot but its box is not ready."""
     owner_id = ballot_id.rpartition(".")[0]
     with suppress(Unknown):
-        round_ = records.get_round(owner_id)
+        round_ = queries.get_round(owner_id)
         if (round_.stage, round_.ballot_id) == (RoundStage.BALLOTING, ballot_id):
             check_visible(may_read_round(visibility, round_), "ballot", ballot_id)
             raise Unsettled
     with suppress(Unknown):
-        sitting = records.get_sitting(owner_id)
+        sitting = queries.get_sitting(owner_id)
         has_ballot = sitting.vote_by is VoteBy.ONE_PAPER or sitting.second or find_open_item_vote(sitting)
         if has_ballot and (sitting.stage, sitting.ballot_id) == (SittingStage.VOTING, ballot_id):
             check_visible(may_read_sitting(visibility, sitting), "ballot", ballot_id)
@@ -239,24 +239,24 @@ def _raise_if_ballot_still_opening(records: CaseQueries, visibility: Visibility,
 def may_read_case(database: Database, visibility: Visibility, chain: str) -> bool:
     """Return whether the user may read the case ``type:id``; raise Unknown if it does not exist."""
     case_type, _, case_id = chain.partition(":")
-    records = database.records
+    queries = database.case_queries
     match case_type:
         case "nomination":
-            return may_read_nomination(visibility, records.get_nomination(case_id))
+            return may_read_nomination(visibility, queries.get_nomination(case_id))
         case "round":
-            return may_read_round(visibility, records.get_round(case_id))
+            return may_read_round(visibility, queries.get_round(case_id))
         case "ballot":
-            return may_read_ballot(records, visibility, records.get_ballot_view(case_id).ballot.owner)
+            return may_read_ballot(queries, visibility, queries.get_ballot_view(case_id).ballot.owner)
         case "decision":
-            return may_read_decision(visibility, records.get_decision(case_id))
+            return may_read_decision(visibility, queries.get_decision(case_id))
         case "sitting":
-            return may_read_sitting(visibility, records.get_sitting(case_id))
+            return may_read_sitting(visibility, queries.get_sitting(case_id))
         case "subject":
             return may_read_unit_data(visibility, database.subject_records.subject(case_id).unit_id)
         case "exemplar":
-            return may_read_unit_data(visibility, records.get_exemplar(case_id).unit_id)
+            return may_read_unit_data(visibility, queries.get_exemplar(case_id).unit_id)
     # Every signed-in user may read units, blocs and movements; only the centre reads the rest.
-    return case_type in {"unit", "bloc", "movement"} or records.can_see_provincial_chain(visibility, chain)
+    return case_type in {"unit", "bloc", "movement"} or queries.can_see_provincial_chain(visibility, chain)
 
 
 RESTRICTED_CASE_TYPES = frozenset({"nomination", "round", "ballot", "sitting", "decision", "subject"})
@@ -270,13 +270,13 @@ def redact_refusal(
     cases = [(case_type, subject) for case_type, subject in cases if case_type in RESTRICTED_CASE_TYPES and subject]
     if not cases:
         return error
-    visibility = compute_visibility(database.records, actor, datetime.now(UTC))
+    visibility = compute_visibility(database.case_queries, actor, datetime.now(UTC))
     if visibility.everything:
         cases = cases[:1]  # for a long list, the refusal itself names the missing case
     try:
         for case_type, subject in cases:
             if case_type == "ballot":
-                get_visible_ballot(database.records, visibility, subject)
+                get_visible_ballot(database.case_queries, visibility, subject)
             else:
                 check_visible(may_read_case(database, visibility, f"{case_type}:{subject}"), case_type, subject)
     except (Unknown, Unsettled) as absent:
@@ -307,7 +307,7 @@ def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Acto
     """Record the reader if the file has a disciplinary measure and they are outside its unit."""
     if holder_ids := {one.subject_id for one in file.facts if one.kind is FactKind.DISCIPLINE}:
         for subject_id in sorted({file.subject.id, *holder_ids}):  # a linked record may hold the measure
-            log_discipline_read(database.personal, subject_id, file.subject.unit_id, actor, at)
+            log_discipline_read(database.user_data, subject_id, file.subject.unit_id, actor, at)
 
 
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
@@ -346,7 +346,7 @@ def load_subject_record_and_log_read(
 def log_verdict_read(database: Database, record: SubjectRecord, actor: Actor, at: datetime) -> None:
     """Record the reader of a verdict on this record, if it could reveal a disciplinary measure."""
     if record.disciplines:
-        log_discipline_read(database.personal, record.subject_id, record.unit_id, actor, at)
+        log_discipline_read(database.user_data, record.subject_id, record.unit_id, actor, at)
 
 
 def read_nominee_record(
@@ -393,13 +393,13 @@ def _redact_fact_if_hold(fact: RecordedFact) -> RecordedFact:
     return replace(fact, content=hide_complaint_as_hold_cause(content)) if isinstance(content, RecordedHold) else fact
 
 
-def list_vote_receipts(records: CaseQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
+def list_vote_receipts(queries: CaseQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """List the vote receipts of the user and their units, newest first."""
-    queries = [
+    filters = [
         HistoryFilter(tag=CAST_TAG, account_id=actor.account_id),
         *(HistoryFilter(tag=CAST_TAG, unit_id=unit_id) for unit_id in actor.scopes(Role.UNIT_OFFICER, at)),
     ]
-    found = {cast.hash: cast for one in queries for cast in iterate_all_items(partial(records.list_audit_entries, one))}
+    found = {cast.hash: cast for one in filters for cast in iterate_all_items(partial(queries.list_audit_entries, one))}
     newest_first = sorted(found.values(), key=lambda cast: cast.entry.at, reverse=True)
     return list_own_ballot_receipts(newest_first, actor, at)
 

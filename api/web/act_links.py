@@ -71,7 +71,7 @@ class ActLinks:
         self._routes = get_json_routes(request)
         self._database, self._wording = container.database, container.wording
         self._language = get_request_language(request)
-        self._load_case: Any = cache(container.records.get_case)
+        self._load_case: Any = cache(container.case_queries.get_case)
 
     def list_acts(self, steps: Iterable[NextStep]) -> tuple[ActLink, ...]:
         """List the steps in order, each request once. A step that has several, one per open hold, has them all."""
@@ -88,7 +88,7 @@ class ActLinks:
         if step.act != NominationAct.PLACE_ON_AGENDA:
             return None
         case = self._load_case(step.chain)
-        council_id = self._database.records.get_province(case.province_id).council_id
+        council_id = self._database.case_queries.get_province(case.province_id).council_id
         return {"council_id": council_id, "nomination_ids": [case.id]}
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:

@@ -73,14 +73,14 @@ class Container:
     store: DocumentStore
     has_key: Callable[[str], bool]
     """Whether the service holds the signing key of an account or a seal."""
-    checks: PublicFileVerifier
+    file_verifier: PublicFileVerifier
     uploads: Uploads
     previews: PagePreviews
     file_access: FileAccess
-    papers: PaperSources
+    paper_sources: PaperSources
     acts: Acts
     batch_signer: BatchSigner
-    many_acts: BulkActRunner
+    bulk_acts: BulkActRunner
     repairs: WorkflowRepairer
     changes: ChangeWatcher
     audit_log_watcher: AuditLogWatcher
@@ -90,11 +90,11 @@ class Container:
     """Encrypts and decrypts the secrets stored in the database."""
     wording: Wording
     """Translations, including the names of awards and grounds from the rule packs."""
-    environment: Environment = field(default_factory=get_jinja_environment)
+    templates: Environment = field(default_factory=get_jinja_environment)
     sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
     public_limits: PublicLimits = field(default_factory=PublicLimits)
     exports: ExportSlots = field(default_factory=ExportSlots)
-    running_checks: RunningChecks = field(default_factory=RunningChecks)
+    import_checks: RunningChecks = field(default_factory=RunningChecks)
     providers: Mapping[str, OpenIdProvider] = field(default_factory=dict)
     demonstration: Demonstration | None = None
 
@@ -108,14 +108,14 @@ class Container:
         wording = Wording.load().copy_with_extra_terms(collect_award_labels(rulebooks.packs()))
         papers = _build_paper_sources(settings, database, paperwork, rulebooks, wording)
         secrets = Secrets(read_payload_keys(settings))
-        uploaded_folder = MirroredFiles(paperwork.store, database.centres.list_uploaded_files).sync_folder
+        uploaded_folder = MirroredFiles(paperwork.store, database.province_settings.list_uploaded_files).sync_folder
         examiner = SandboxedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
         trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
-        acts, woken_by_acts = _build_acts(
+        acts, tasks_of_acts = _build_acts(
             client, database, paperwork, rulebooks, file_access, repairs, papers, secrets, trust
         )
-        changes = ChangeWatcher(database.watching)
-        audit_log_watcher = AuditLogWatcher(database.order)
+        changes = ChangeWatcher(database.changes)
+        audit_log_watcher = AuditLogWatcher(database.audit_order)
         portal_intake = PortalIntake(PortalConfig.from_settings(settings), acts, database, uploads, wording)
         reconciler = Reconciler(database, client, repairs, tells_portal=settings.portal_file is not None)
         health = ServiceHealth(settings, database, client, lambda: portal_intake.waiting, uploaded_folder, reconciler)
@@ -126,24 +126,24 @@ class Container:
             client=client,
             store=paperwork.store,
             has_key=paperwork.has_key,
-            checks=PublicFileVerifier(database, examiner),
+            file_verifier=PublicFileVerifier(database, examiner),
             uploads=uploads,
             previews=PagePreviews(paperwork.store),
             file_access=file_access,
-            papers=papers,
+            paper_sources=papers,
             acts=acts,
             batch_signer=BatchSigner(database, acts.signing),
-            many_acts=BulkActRunner(database.personal),
+            bulk_acts=BulkActRunner(database.user_data),
             repairs=repairs,
             changes=changes,
             audit_log_watcher=audit_log_watcher,
             health=health,
             background_tasks=(
-                *woken_by_acts,
+                *tasks_of_acts,
                 MessageRelay(database.messages, repairs),
                 reconciler,
-                DraftTaskRefresher(database.laid_drafts),
-                DepartureWatch(database.records, client),
+                DraftTaskRefresher(database.unsigned_drafts),
+                DepartureWatch(database.case_queries, client),
                 MemberWatch(database),
                 ExcessRefresher(database),
                 changes,
@@ -159,8 +159,8 @@ class Container:
         )
 
     @property
-    def records(self) -> CaseQueries:
-        return self.database.records
+    def case_queries(self) -> CaseQueries:
+        return self.database.case_queries
 
     def build_workflow_url(self, workflow_id: str) -> str:
         """Build a workflow's URL in Temporal's Web UI; empty if none is configured."""
@@ -168,7 +168,7 @@ class Container:
         return f"{page}/namespaces/{self.client.namespace}/workflows/{quote(workflow_id, '')}" if page else ""
 
     async def store_upload(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
-        upload_log, given = (self.database.handed_in, (file.file, file.filename or "", file.size or 0))
+        upload_log, given = (self.database.uploads, (file.file, file.filename or "", file.size or 0))
         return await run_in_threadpool(store_upload, self.uploads, upload_log, *given, kind, account_id, at)
 
     def build_import_context(self, actor: Actor, now: datetime, language: Language) -> ImportContext:
@@ -180,9 +180,9 @@ class Container:
             rulebooks=self.rulebooks,
             wording=self.wording,
             acts=self.acts,
-            many_acts=self.many_acts,
+            bulk_acts=self.bulk_acts,
             file_access=self.file_access,
-            check_name=self.papers.renderer.check_name_printable,
+            check_name=self.paper_sources.renderer.check_name_printable,
         )
 
     def close_streams(self) -> None:
@@ -195,20 +195,20 @@ def _build_paper_sources(
     settings: Settings, database: Database, paperwork: Paperwork, rulebooks: Rulebooks, wording: Wording
 ) -> PaperSources:
     return PaperSources(
-        database.records,
+        database.case_queries,
         database.subject_records,
         rulebooks,
         TypstRenderer(settings.templates_dir),
         paperwork.papers,
         WordDraftRenderer(settings.templates_dir),
-        IssuingOffices(settings.templates_dir, database.centres.find_province_and_settings),
+        IssuingOffices(settings.templates_dir, database.province_settings.find_province_and_settings),
         paperwork.store,
         wording,
         database.cases.recipients_on,
         database.accounts,
         settings.public_url,
         database.paper_entries,
-        database.personal,
+        database.user_data,
     )
 
 
@@ -224,7 +224,7 @@ def _build_acts(
     trust: TrustFolder,
 ) -> tuple[Acts, tuple[PeriodicTask, ...]]:
     """Build the services that perform acts, and the background tasks that they wake."""
-    relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
+    relay = TurnoutRelay(database.turnout_outbox, client, repairs.restart_if_lost)
     subscription_starter = SubscriptionStarter(database.subscriptions, client)
     triggers = relay.trigger_run_now, subscription_starter.trigger_run_now
     binder = CertificateBinder(trust, database.certificates, database.revocations)
@@ -243,7 +243,7 @@ def _build_acts(
         trust,
         refresher.trigger_run_now,
     )
-    return acts, (relay, subscription_starter, acts.history.starter, refresher)
+    return acts, (relay, subscription_starter, acts.history_imports.starter, refresher)
 
 
 def get_app_container(request: Request) -> Container:
@@ -263,12 +263,12 @@ async def _get_database(request: Request) -> Database:
     return get_app_container(request).database
 
 
-async def _get_papers(request: Request) -> PaperSources:
-    return get_app_container(request).papers
+async def _get_paper_sources(request: Request) -> PaperSources:
+    return get_app_container(request).paper_sources
 
 
-async def _get_records(request: Request) -> CaseQueries:
-    return get_app_container(request).records
+async def _get_case_queries(request: Request) -> CaseQueries:
+    return get_app_container(request).case_queries
 
 
 async def _get_rulebooks(request: Request) -> Rulebooks:
@@ -282,8 +282,8 @@ async def _get_wording(request: Request) -> Wording:
 AppContainer = Annotated[Container, Depends(_get_container)]
 ActsDep = Annotated[Acts, Depends(_get_acts)]
 DatabaseDep = Annotated[Database, Depends(_get_database)]
-PapersDep = Annotated[PaperSources, Depends(_get_papers)]
-RecordsDep = Annotated[CaseQueries, Depends(_get_records)]
+PaperSourcesDep = Annotated[PaperSources, Depends(_get_paper_sources)]
+CaseQueriesDep = Annotated[CaseQueries, Depends(_get_case_queries)]
 RulebooksDep = Annotated[Rulebooks, Depends(_get_rulebooks)]
 WordingDep = Annotated[Wording, Depends(_get_wording)]
 

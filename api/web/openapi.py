@@ -110,7 +110,7 @@ PUBLISHED_AS = {
     "NoticePaper": ("Notice-Input", "Notice"),
     "SigningBatchStatus": ("BatchStanding", "BatchStanding"),
     "StandIn": ("suyton__domain__sitting__state__StandIn", "StandIn"),
-    "StationStanding": ("suyton__domain__nomination__explanation__Standing", "Standing"),
+    "StationStatus": ("suyton__domain__nomination__explanation__Standing", "Standing"),
     "Substitute": ("suyton__domain__person__StandIn", "StandIn"),
 }
 """The published schema name and title, by current class name. Generated clients rely on them."""

@@ -75,7 +75,7 @@ async def _compare(home: Path, database: Database, clients: int) -> None:
 def papers_per_second(database: Database, clients: int) -> float:
     """Open a ballot and measure how fast its whole roll votes through concurrent clients."""
     ballot = new_ballot(VOTERS, NAMES)
-    database.box.open(ballot, "open", ballot.opens_at)
+    database.ballot_box.open(ballot, "open", ballot.opens_at)
     return VOTERS / seconds_to_cast(database, ballot, clients)
 
 
@@ -88,7 +88,7 @@ def seconds_to_cast(
     def cast_share(client: int) -> None:
         for actor, choices in waiting[client::clients]:
             key = f"{actor.account_id}:k"
-            database.box.cast(ballot.id, actor, choices, key, datetime.now(UTC))
+            database.ballot_box.cast(ballot.id, actor, choices, key, datetime.now(UTC))
             on_cast()
 
     return _seconds(cast_share, clients)

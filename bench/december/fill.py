@@ -55,7 +55,7 @@ class Proposals:
         self._at = datetime.now(UTC) - AGE
         accounts = database.accounts
         self._actors = {one.login: accounts.get_actor(one.id) for one in accounts.list_accounts()}
-        self._province = database.records.get_province_of_unit(UNITS[0])
+        self._province = database.case_queries.get_province_of_unit(UNITS[0])
         rulebooks = load_and_store_rulebooks(settings, database)
         rulebook = choose_nomination_rulebook(rulebooks, self._candidature(0), self._province, self._at.date())
         self._rulebook = rulebook.only([MERIT])
@@ -80,7 +80,7 @@ class Proposals:
         request = Propose(self._actors[candidature.unit_id], SUMMARY, self._dossier)
         step = request.validate_and_apply(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
         self._database.cases.record_nomination(step)
-        return NominationCase(self._database.records.get_nomination(draft.id), self._rulebook)
+        return NominationCase(self._database.case_queries.get_nomination(draft.id), self._rulebook)
 
 
 async def _start_all(client: Client, starts: StartOptionsBuilder, cases: list[NominationCase]) -> None:

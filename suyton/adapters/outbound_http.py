@@ -30,17 +30,17 @@ class PrivateAddress(Exception):
 class DeliveryResult:
     """The outcome of a request: an HTTP status, or a word for why there was no response."""
 
-    said: str
+    status: str
     headers: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def is_accepted(self) -> bool:
-        return self.said.startswith("2")
+        return self.status.startswith("2")
 
     def parse_retry_after(self, at: datetime) -> timedelta:
         """Return the delay that `Retry-After` asks for, in seconds or as a date (RFC 9110, 10.2.3)."""
         retry_after = self.headers.get("retry-after", "")
-        if self.said not in {"429", "503"} or not retry_after:
+        if self.status not in {"429", "503"} or not retry_after:
             return timedelta()
         try:
             if retry_after.isdecimal():

@@ -76,8 +76,8 @@ async def _build_api(settings: Settings, keys: PayloadKeys | None, database: Dat
     paperwork = build_decision_pdf_adapters(
         settings,
         build_document_store(settings),
-        database.centres.find_province_and_settings,
-        database.centres.list_uploaded_files,
+        database.province_settings.find_province_and_settings,
+        database.province_settings.list_uploaded_files,
         database.revocations,
     )
     return create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)

@@ -119,7 +119,7 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     may_lack_documents = False
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
         database.note_backup(datetime.now(UTC))
-        if database.records.is_database_ready():  # a database of another version is backed up too
+        if database.case_queries.is_database_ready():  # a database of another version is backed up too
             may_lack_documents = any(one.broken for one in database.verifications.list_latest_results())
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days), keep_documents=may_lack_documents)

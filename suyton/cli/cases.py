@@ -46,7 +46,7 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
 def _format_audit_entries(report: CaseFileReport, wording: Wording, language: Language) -> Iterator[str]:
     yield wording.format_message(language, "case_file.of", lines=len(report.lines), files=report.files)
     for position, entry in report.lines:
-        fields = entry.said
+        fields = entry.content
         what = wording.get_label(language, "tag", str(fields["tag"]))
         reason = " ".join(str(fields.get("reason") or "").split())
         why = f": {reason}" if reason else ""

@@ -39,7 +39,7 @@ def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
 def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     """Open the store of trusted certificate authorities; raise SettingsFault if it is not configured."""
     settings, folder = StoreSettings.read(environ), environ.get(to_env_var_name("trust_dir"))
-    uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files).sync_folder
+    uploaded = MirroredFiles(build_document_store(settings), database.province_settings.list_uploaded_files).sync_folder
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 

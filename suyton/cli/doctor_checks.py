@@ -16,7 +16,7 @@ from typing import TypeVar
 import httpx
 from temporalio.client import Client, WorkflowFailureError
 
-from api.services.background.service_health import ServiceHealth, Trouble
+from api.services.background.service_health import HealthProblem, ServiceHealth
 from api.services.temporal.full_repair import list_owed
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.documents.configured import build_document_store
@@ -80,11 +80,11 @@ class ServiceChecks(ExitStack):
         self._environ, self._home, self._backups = environ, home, backups
         self._is_embedded = "SUYTON_DATABASE_URL" not in environ
         self._run = self.enter_context(asyncio.Runner()).run
-        self._reported_troubles: set[str] = set()
+        self._reported_problems: set[str] = set()
         self._get_stores = _once(lambda: locate_stores(environ, home))
         self._get_database = _once(lambda: self.enter_context(open_ready_database(self._get_stores())))
         self._get_client = _once(self._connect_to_temporal)
-        self._get_temporal_troubles = _once(self._find_temporal_troubles)
+        self._get_temporal_problems = _once(self._find_temporal_problems)
 
     def list_checks(self) -> Mapping[str, Check]:
         """List the checks by their key in ``console.doctor.check``, the slow ones last."""
@@ -93,9 +93,9 @@ class ServiceChecks(ExitStack):
             "payload_keys": self._check_payload_keys,
             **({} if self._is_embedded else {"files": self._check_folders_and_log_key}),  # `serve` creates them
             "temporal": self._check_temporal,
-            "disk": lambda: self._describe_troubles(self._build_health().check_disk_space()),
+            "disk": lambda: self._describe_problems(self._build_health().check_disk_space()),
             "rules": self._check_rules,
-            "certificates": lambda: self._describe_troubles(self._build_ready_health().check_certificates()),
+            "certificates": lambda: self._describe_problems(self._build_ready_health().check_certificates()),
             "messages": self._check_mail_and_portal,
             "backups": self._check_backups,
             "nightly": self._check_nightly_results,
@@ -126,14 +126,14 @@ class ServiceChecks(ExitStack):
     def _build_health(self, client: Client | None = None) -> ServiceHealth:
         settings = self._read_settings()
         database = self.enter_context(Database.connect(settings.database_url))
-        uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files)
+        uploaded = MirroredFiles(build_document_store(settings), database.province_settings.list_uploaded_files)
         return ServiceHealth(settings, database, client, get_mirrored_folder=uploaded.sync_folder)
 
     def _build_ready_health(self) -> ServiceHealth:
         self._get_database()
         return self._build_health()
 
-    def _find_temporal_troubles(self) -> tuple[Trouble, ...]:
+    def _find_temporal_problems(self) -> tuple[HealthProblem, ...]:
         return self._run(self._build_health(self._get_client()).check_temporal())
 
     def _load_rule_packs(self) -> RulePacks:
@@ -141,15 +141,15 @@ class ServiceChecks(ExitStack):
             return RulePacks.load(overlay=choose_demo_overlay(find_demo_province_id(self._get_database())))
         return RulePacks.load(overlay=self._get_stores().province_overlay)
 
-    def _describe_troubles(self, troubles: Iterable[Trouble]) -> Iterator[Diagnosis]:
-        for one in troubles:
-            self._reported_troubles.add(one.code)
+    def _describe_problems(self, problems: Iterable[HealthProblem]) -> Iterator[Diagnosis]:
+        for one in problems:
+            self._reported_problems.add(one.code)
             yield Diagnosis(Severity.WARNING, format_console_message(f"condition.{one.code}", **one.facts), one.named)
 
     # --- the checks ---
 
     def _check_database(self) -> Iterable[Diagnosis]:
-        found = self._describe_troubles(self._build_ready_health().check_database_writable())
+        found = self._describe_problems(self._build_ready_health().check_database_writable())
         return [replace(one, severity=Severity.UNCHECKED) for one in found]  # as for a database that is down
 
     def _check_payload_keys(self) -> Iterator[Diagnosis]:
@@ -168,11 +168,11 @@ class ServiceChecks(ExitStack):
         load_log_key_and_witnesses(settings)
 
     def _check_temporal(self) -> Iterator[Diagnosis]:
-        troubles, seconds = self._get_temporal_troubles(), WORKER_POLLS_WITHIN.seconds
-        if not troubles:
+        problems, seconds = self._get_temporal_problems(), WORKER_POLLS_WITHIN.seconds
+        if not problems:
             yield _build_diagnosis(Severity.OK, "worker_seen", seconds=seconds)
         caveat = format_console_message("console.doctor.worker_may_have_stopped", seconds=seconds)
-        for one in self._describe_troubles(troubles):
+        for one in self._describe_problems(problems):
             names_workers = bool(one.details)
             yield replace(one, message=f"{one.message}\n{caveat}") if names_workers else one
 
@@ -189,20 +189,20 @@ class ServiceChecks(ExitStack):
                 check_edition_unchanged(rulebook, in_use)
             except CannotStart as error:
                 yield Diagnosis(Severity.DAMAGED, str(error))
-        for province in database.records.list_provinces():
+        for province in database.case_queries.list_provinces():
             own = packs.apply_province_rules(database.rulebooks.get_province_rules(province.id))
-            bloc_ids = database.records.list_administered_blocs(province.id)
+            bloc_ids = database.case_queries.list_administered_blocs(province.id)
             if faults := list(list_rule_faults(own, datetime.now(HANOI).date(), bloc_ids)):
                 yield _build_diagnosis(Severity.WARNING, "rules_left_out", [f"{province.id}: {one}" for one in faults])
 
     def _check_mail_and_portal(self) -> Iterator[Diagnosis]:
         health = self._build_ready_health()
-        return self._describe_troubles((*health.check_mail(), *health.check_portal_backlog()))
+        return self._describe_problems((*health.check_mail(), *health.check_portal_backlog()))
 
     def _check_backups(self) -> Iterator[Diagnosis]:
-        troubles = [*self._build_ready_health().check_backups()]
-        yield from self._describe_troubles(troubles)
-        if not troubles:
+        problems = [*self._build_ready_health().check_backups()]
+        yield from self._describe_problems(problems)
+        if not problems:
             last = self._get_database().jobs.find_last_backup_time()
             yield (
                 _build_diagnosis(Severity.OK, "backed_up", at=last)
@@ -211,26 +211,26 @@ class ServiceChecks(ExitStack):
             )
 
     def _check_nightly_results(self) -> Iterator[Diagnosis]:
-        for trouble in self._build_ready_health().check_audit_log():
-            self._reported_troubles.add(trouble.code)
-            if trouble.code == "book_broken" and WHOLE_LOG in trouble.named:  # only Temporal has that hash
-                yield _build_diagnosis(Severity.DAMAGED, "nightly_hash_differs", at=trouble.facts["at"])
-            elif trouble.code == "book_broken":
-                yield _build_diagnosis(Severity.WARNING, "nightly_found_damage", at=trouble.facts["at"])
-            elif trouble.code not in CHECKED_AFRESH:
-                yield from self._describe_troubles([trouble])
+        for problem in self._build_ready_health().check_audit_log():
+            self._reported_problems.add(problem.code)
+            if problem.code == "book_broken" and WHOLE_LOG in problem.named:  # only Temporal has that hash
+                yield _build_diagnosis(Severity.DAMAGED, "nightly_hash_differs", at=problem.facts["at"])
+            elif problem.code == "book_broken":
+                yield _build_diagnosis(Severity.WARNING, "nightly_found_damage", at=problem.facts["at"])
+            elif problem.code not in CHECKED_AFRESH:
+                yield from self._describe_problems([problem])
 
     def _check_api(self) -> Iterator[Diagnosis]:
         """Ask for readiness, and report what only the API's own process can see."""
         settings = self._read_running_settings()
         local = () if self._is_embedded else (f"http://{_bracket_ipv6(settings.api_host)}:{settings.api_port}",)
         urls = [f"{one}/health/ready" for one in dict.fromkeys((*local, settings.public_url))]
-        troubles = next((found for url in urls if (found := _ask_for_troubles(url)) is not None), None)
-        if troubles is None:
+        problems = next((found for url in urls if (found := _ask_for_problems(url)) is not None), None)
+        if problems is None:
             yield _build_diagnosis(Severity.UNCHECKED, "api_away", urls)
             return
-        for code, message in troubles.items():
-            if code not in self._reported_troubles:
+        for code, message in problems.items():
+            if code not in self._reported_problems:
                 yield Diagnosis(Severity.WARNING, message)
 
     def _check_pages(self) -> Iterable[Diagnosis]:
@@ -259,7 +259,7 @@ class ServiceChecks(ExitStack):
 
     def _check_workflows(self) -> Iterator[Diagnosis]:
         database = self._get_database()
-        if NO_WORKER_ANSWERS & {one.code for one in self._get_temporal_troubles()}:
+        if NO_WORKER_ANSWERS & {one.code for one in self._get_temporal_problems()}:
             yield _build_diagnosis(Severity.UNCHECKED, "same_cause", check=_format("check.temporal"))
             return
         rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
@@ -319,7 +319,7 @@ def _choose_advice(found: CaseGap) -> str:
     return "workflows_silent" if found.gap in {Gap.SILENT, Gap.BUSY} else "workflows_ahead"
 
 
-def _ask_for_troubles(url: str) -> Mapping[str, str] | None:
+def _ask_for_problems(url: str) -> Mapping[str, str] | None:
     """Return the messages of a readiness response by their code, or None if the API does not answer there."""
     headers, authorities = {"Accept-Language": get_console_language()}, ssl.create_default_context()
     with suppress(httpx.HTTPError, httpx.InvalidURL, ValueError, LookupError, TypeError):

@@ -38,7 +38,7 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: 
             return
         database.migrate()
         if is_restored:
-            database.order.skip_positions_after_restore()
+            database.audit_order.skip_positions_after_restore()
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)
             _check_service_password(settings.database_url)

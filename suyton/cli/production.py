@@ -145,7 +145,7 @@ def verify_audit_log_and_documents(
     database: Database, documents: DocumentStore, hash_file: Path | None = None, checkpoints: Sequence[Checkpoint] = ()
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
-    chains = database.records.count_audit_chains()
+    chains = database.case_queries.count_audit_chains()
     before = read_saved_hash(hash_file)
     errors = 0
     progress = partial(_print_audit_chain_progress, chains)
@@ -160,7 +160,7 @@ def verify_audit_log_and_documents(
         return 1
     for chain, column in database.verifications.list_stale_columns():
         click.echo(f"! {chain}: another version left its list column {column} stale. Run `suyton migrate`.", err=True)
-    log_hash = database.marks.get_new_hash_unless_old_broken(before)
+    log_hash = database.audit_marks.get_new_hash_unless_old_broken(before)
     if hash_file:
         hash_file.write_text(f"{log_hash}\n")
     if errors:
@@ -238,7 +238,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
     packs = RulePacks.load(overlay=settings.province_overlay)
     try:
         rulebooks = archive_rulebooks(packs, database.rulebooks)
-        for province in database.records.list_provinces():
+        for province in database.case_queries.list_provinces():
             in_force, today = rulebooks.in_force(province.id), datetime.now(HANOI).date()
             for rule, why in in_force.list_rejected_rules(today).items():
                 log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), why)

@@ -161,7 +161,7 @@ def _read_last_event_position(url: str) -> int | None:
     """Return the position of the last event sent to other systems, or None if unreadable."""
     with Database.connect(url) as database:
         try:
-            return database.order.get_last_public_position()
+            return database.audit_order.get_last_public_position()
         except SQLAlchemyError:
             return None
 
@@ -180,7 +180,7 @@ def _replace_databases(
                 click.echo(format_console_message("console.backup.schema_kept"))
                 return
             database.migrate()
-            database.order.skip_positions_after_restore(last_event)
+            database.audit_order.skip_positions_after_restore(last_event)
             if source.taken_at:  # a backup cannot contain the record of its own success
                 database.note_backup(source.taken_at)
                 database.jobs.clear_failure(Job.BACKUP)

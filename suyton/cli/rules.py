@@ -134,7 +134,7 @@ def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:
     if not province_id:
         return None
     with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
-        return database.records.list_administered_blocs(province_id)
+        return database.case_queries.list_administered_blocs(province_id)
 
 
 def _describe_packs(packs: RulePacks) -> Iterator[str]:
@@ -257,7 +257,7 @@ def _load_packs(overlay: str, province_id: str, home: Path, directory: Path | No
     if not province_id:
         return packs
     with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
-        known = [one.id for one in database.records.list_provinces()]
+        known = [one.id for one in database.case_queries.list_provinces()]
         if province_id not in known:
             raise NotInPacksError(
                 f"The database has no province “{province_id}”. It has: {', '.join(known) or 'none'}."

@@ -126,8 +126,8 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         temporal = TemporalServer(instance.temporal_database_file, log_file, has_long_ids=has_long_ids)
         stack.push_async_callback(temporal.stop)
         await temporal.start()
-        watching = asyncio.create_task(temporal.restart_whenever_it_exits())
-        stack.callback(watching.cancel)
+        restarter = asyncio.create_task(temporal.restart_whenever_it_exits())
+        stack.callback(restarter.cancel)
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await register_attributes_and_schedules(client)
@@ -142,8 +142,8 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         paperwork = build_decision_pdf_adapters(
             settings,
             store,
-            database.centres.find_province_and_settings,
-            database.centres.list_uploaded_files,
+            database.province_settings.find_province_and_settings,
+            database.province_settings.list_uploaded_files,
             database.revocations,
         )
         mailer, webhooks = (
@@ -223,7 +223,7 @@ def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: s
     The ``demo_id`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
-    is_new = not database.records.list_provinces()
+    is_new = not database.case_queries.list_provinces()
     province_id = province.find_demo_province_id(database) or (demo_id if is_new else "")
     if province_id:
         loaded = province.load_province_file(database, path=province.DEMO_PROVINCE_FILES[province_id])

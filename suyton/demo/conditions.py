@@ -14,19 +14,19 @@ CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu min
 def prove_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
     """Let the unit declare what its record lacks for the award, and the standing body confirm it."""
     path, unit = f"/subjects/{unit_id}", player.site.get_or_sign_in_user(unit_id)
-    wanted = ATTESTATIONS_BY_AWARD[award_id]
+    attestations = ATTESTATIONS_BY_AWARD[award_id]
 
     def list_attestations() -> dict[str, Json]:
         facts = (one for one in unit.fetch_json(path)["facts"] if one["kind"] == "attestation")
         return {one["content"]["what"]: one for one in facts if one["content"]["year"] == year}
 
-    if missing := sorted({*wanted} - list_attestations().keys()):
+    if missing := sorted({*attestations} - list_attestations().keys()):
         evidence = unit.upload_document("giay-xac-nhan.txt", "evidence", CONFIRMATION)
         for what in missing:
             body = {"kind": "attestation", "content": {"year": year, "what": what}, "evidence": evidence}
             message = f"Khai: {player.translate_term('attestation', what)}"
             player.perform_act(unit_id, f"{path}/facts", f"{unit_id}:{year}:{what}", body, message)
     for what, fact in list_attestations().items():
-        if what in wanted and fact["standing"] == "declared":
+        if what in attestations and fact["standing"] == "declared":
             message = f"Xác nhận: {player.translate_term('attestation', what)}"
             player.perform_act(STANDING_OFFICER, f"{path}/facts/{fact['id']}/confirm", fact["id"], {}, message)

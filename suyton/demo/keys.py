@@ -200,16 +200,16 @@ def render_demo_seal_png() -> bytes:
     for inset, line in ((0.01, 0.03), (0.09, 0.008)):
         edge = side * inset
         pen.ellipse((edge, edge, side - edge, side - edge), outline=RED, width=int(side * line))
-    centre = side / 2
+    middle = side / 2
     star = [
         (
-            centre + side * reach * math.sin(math.pi * corner / 5),
+            middle + side * reach * math.sin(math.pi * corner / 5),
             side * 0.32 - side * reach * math.cos(math.pi * corner / 5),
         )
         for corner, reach in enumerate([0.11, 0.045] * 5)
     ]
     pen.polygon(star, fill=RED)
-    _draw_demo_watermark(pen, (centre, side * 0.56), 3, RED)
+    _draw_demo_watermark(pen, (middle, side * 0.56), 3, RED)
     return _encode_png(picture)
 
 

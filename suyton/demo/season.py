@@ -78,7 +78,7 @@ def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, 
 class Season:
     def __init__(self, staff: Staff, options: SeasonOptions, echo: Echo, language: Language) -> None:
         self._staff = staff
-        self._wish = options
+        self._request = options
         self._echo = echo
         self._language = language
         self._stages = frozenset[str]()
@@ -92,7 +92,7 @@ class Season:
         staff.player.sign_in_users(staff.list_logins())
         for phase in Phase:
             began, done = time.monotonic(), staff.player.done
-            is_last = phase is self._wish.until
+            is_last = phase is self._request.until
             if phase is Phase.PROPOSALS:
                 self._open_rounds_and_propose(submit_only_half=is_last)
             self._stages |= STAGES_PASSED_BY_PHASE[phase]
@@ -103,7 +103,7 @@ class Season:
                 return
 
     def _open_rounds_and_propose(self, *, submit_only_half: bool) -> None:
-        staff, options = self._staff, self._wish
+        staff, options = self._staff, self._request
         for bloc in staff.province.blocs:
             members = open_round_with_cross_checks(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
@@ -195,7 +195,7 @@ class Season:
             self._echo(f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}")
             for stage, count in stages.most_common():
                 self._echo(f"  {count:4} {stage}")
-        if self._wish.until is not Phase.CLOSING:
+        if self._request.until is not Phase.CLOSING:
             return 0
         stuck = [one for one in cases if one["stage"] not in CLOSED_STAGES]
         for case in stuck:

@@ -141,10 +141,10 @@ class StepOnlyPlayer(StoryPlayer):
 
     def __init__(self, site: Site, story_id: str, on_line: Echo, on_step: Echo) -> None:
         super().__init__(site, story_id, on_line)
-        self._told = on_step
+        self._on_step = on_step
 
     def print_step_heading(self, name: str) -> None:
-        self._told(name)
+        self._on_step(name)
 
 
 def format_page_urls(pages: Mapping[str, str], translate: Callable[..., str]) -> Iterator[str]:

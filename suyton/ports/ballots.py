@@ -8,7 +8,7 @@ from typing import Protocol
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Tally, Turnout
 from suyton.domain.ballot.box import BoxStatus, OwnerState
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
 
 
 @dataclass(frozen=True)
@@ -20,7 +20,7 @@ class OpenedBox:
     """
 
     sealed: tuple[str, ...]
-    papers: tuple[PublishedPaper, ...]
+    papers: tuple[PublishedBallotPaper, ...]
 
 
 class BallotBox(Protocol):

@@ -19,11 +19,11 @@ WANTED = BallotCount(BALLOT, (), (), "count", NOW)
 
 
 def fill_box(database: Database, *voters: str) -> BallotActivities:
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     for voter in voters:
-        database.box.cast(BALLOT.id, build_officer(voter), PAPER, f"{voter}:k", NOW)
-    database.box.close(BALLOT.id, "close", NOW)
-    return BallotActivities(database.box)
+        database.ballot_box.cast(BALLOT.id, build_officer(voter), PAPER, f"{voter}:k", NOW)
+    database.ballot_box.close(BALLOT.id, "close", NOW)
+    return BallotActivities(database.ballot_box)
 
 
 def test_too_few_papers_are_destroyed_unopened(database, ballot_keys):
@@ -32,12 +32,12 @@ def test_too_few_papers_are_destroyed_unopened(database, ballot_keys):
     assert (tally.cast, tally.quorum_met, tally.facts()) == (1, False, {})
     assert [line.no for line in tally.lines] == [0, 0]
     assert activities.count_box(WANTED) == tally
-    view = database.records.get_ballot_view(BALLOT.id)
+    view = database.case_queries.get_ballot_view(BALLOT.id)
     assert (view.stage, view.tally) == (BallotStage.VOID, None)
     with pytest.raises(WrongStage):
-        database.box.published(BALLOT.id)
+        database.ballot_box.published(BALLOT.id)
     assert not ballot_keys.get_key_path(BALLOT.id).exists()
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(
@@ -48,4 +48,4 @@ def test_nobody_is_counted_twice_and_no_count_exceeds_the_electorate(database, a
     with pytest.raises(ApplicationError) as failure:
         activities.count_box(replace(WANTED, opinions=(PAPER,) * len(authors), authors=authors))
     assert isinstance(find_refusal_in_causes(failure.value), TooManyVotes)
-    assert database.box.tally(BALLOT.id) is None
+    assert database.ballot_box.tally(BALLOT.id) is None

@@ -60,7 +60,9 @@ def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
     first, *others = store.put_texts("1", "2", "3")
     case = store_refused_case(database, "so-y-te", first, *others)
     record_destruction(database, case)
-    activities = DocumentActivities(plain_paperwork(store), database.certificates, database.cases, database.log)
+    activities = DocumentActivities(
+        plain_paperwork(store), database.certificates, database.cases, database.transparency_log
+    )
     store.unremovable_sha256 = first.sha256
     with pytest.raises(StoreUnavailable):
         activities.destroy_documents(case.chain)
@@ -77,7 +79,7 @@ def test_a_file_of_several_dossiers_goes_with_the_last(database):
     assert database.cases.documents_of(first.chain) == ()
     record_destruction(database, last)
     assert database.cases.documents_of(last.chain) == (shared.sha256,)
-    database.handed_in.record_upload(shared, "so-y-te", "to-trinh.pdf", NOW)
+    database.uploads.record_upload(shared, "so-y-te", "to-trinh.pdf", NOW)
     assert database.cases.documents_of(last.chain) == (), "it was handed in anew"
 
 

@@ -44,8 +44,8 @@ async def test_the_connection_goes_to_the_ip_address_that_was_checked(monkeypatc
     monkeypatch.setattr(anyio, "getaddrinfo", resolved)
     monkeypatch.setattr(anyio, "connect_tcp", connect)
     outside = PublicSender()
-    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).said == "unreachable"
-    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).said == "inside"
+    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).status == "unreachable"
+    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).status == "inside"
     assert (looked_up, connected) == (["vanthu.example.vn"] * 2, ["8.8.8.8"])
 
 
@@ -54,7 +54,7 @@ async def test_the_connection_goes_to_the_ip_address_that_was_checked(monkeypatc
     [("http://vanthu.example.vn", "plain"), ("https://127.0.0.1:1/", "inside"), ("https://[::1]/", "inside")],
 )
 async def test_other_ways_in_are_closed(address, said):
-    assert (await PublicSender().post_request(address, {}, b"")).said == said
+    assert (await PublicSender().post_request(address, {}, b"")).status == said
 
 
 async def test_a_response_counts_whatever_characters_are_in_its_head():
@@ -66,4 +66,4 @@ async def test_a_response_counts_whatever_characters_are_in_its_head():
     async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
         outcome = await PublicSender(inside=True).post_request(f"http://127.0.0.1:{port}/", {}, b"")
-    assert (outcome.said, outcome.headers["server"]) == ("204", "café")
+    assert (outcome.status, outcome.headers["server"]) == ("204", "café")

@@ -49,6 +49,6 @@ def caught(database: Database) -> tuple[Caught, CaseOpener]:
         database,
         packs,
         files,
-        IssuingOffices(None, database.centres.find_province_and_settings),
+        IssuingOffices(None, database.province_settings.find_province_and_settings),
         TypstRenderer(system_fonts=False).check_printable,
     )

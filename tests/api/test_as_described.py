@@ -149,10 +149,10 @@ async def caller(service_after_story: Service, tmp_path_factory: pytest.TempPath
 async def operations(caller: ApiClient, service_after_story: Service) -> list[Operation]:
     """Every operation; those that only read come first, and see the year as it was played."""
     document = (await caller.client.get(f"{API}/openapi.json")).json()
-    records = service_after_story.database.records
-    case = records.get_nomination(f"2023.vhxh.ban-dan-toc.{FLAG}")
-    decision = records.get_decision(case.decision_id)
-    (ballot,) = records.list_ballot_views("round:2023.vhxh")
+    queries = service_after_story.database.case_queries
+    case = queries.get_nomination(f"2023.vhxh.ban-dan-toc.{FLAG}")
+    decision = queries.get_decision(case.decision_id)
+    (ballot,) = queries.list_ballot_views("round:2023.vhxh")
     ids = {
         "nomination_id": case.id,
         "round_id": case.round_id,

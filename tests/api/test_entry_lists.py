@@ -9,7 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from api.features.list_import.import_steps import ListStep
+from api.features.list_import.import_steps import ImportStep
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Actor
 from suyton.domain.errors import StoreUnavailable
@@ -37,7 +37,7 @@ async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
 
 
 def names_in(database):
-    return {one.name for one in database.records.list_units()}
+    return {one.name for one in database.case_queries.list_units()}
 
 
 def repacked(content, change, **more):
@@ -222,7 +222,7 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
         ["Dương Văn Ba", "duong.ba", OFFICER],
         ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],
     )
-    run = ListStep.run
+    run = ImportStep.run
 
     async def fail_second(step, key):
         if "duong.ba" in step.names[0]:
@@ -230,7 +230,7 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
         return await run(step, key)
 
     with monkeypatch.context() as patch:
-        patch.setattr(ListStep, "run", fail_second)
+        patch.setattr(ImportStep, "run", fail_second)
         assert (await admin.post(form.action, data=form.untouched)).status_code == 503
     assert (await admin.post(form.action, data=form.untouched)).status_code == 303
     held = [sqlite_database.people.get_person(login).offices for login in ("duong.hai", "duong.ba")]
@@ -240,7 +240,7 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
 def test_confirming_with_a_passkey_is_no_change_since_the_preview():
     def hash_step(actor):
         request = Appoint(actor, "auditor/bac-kan", date(2026, 1, 1))
-        return ListStep("office", ("Lan",), partial(print, request=request)).content_hash
+        return ImportStep("office", ("Lan",), partial(print, request=request)).content_hash
 
     assert hash_step(Actor("a", "A", is_unproved=True)) == hash_step(Actor("a", "A"))
 

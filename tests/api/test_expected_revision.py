@@ -62,11 +62,11 @@ async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(anonymous_cl
     await office.do(f"/nominations/{case}/consultations", QUESTION)
     await sign_in(anonymous_client, "so-noi-vu")
     undo = (await open_page(anonymous_client, f"/nominations/{case}")).form("take_back")
-    (consultation,) = service.database.records.get_nomination(case).consultations
+    (consultation,) = service.database.case_queries.get_nomination(case).consultations
     await colleague.do(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
     answer = await send(anonymous_client, undo)
     assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
-    assert service.database.records.get_nomination(case).last_act.act == "close_consultation"
+    assert service.database.case_queries.get_nomination(case).last_act.act == "close_consultation"
 
 
 async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client, colleague, service):

@@ -31,11 +31,11 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
 
     reviewed = await standing_body.act(f"{HERE}/review", {"findings": "Ba mươi đơn vị đạt chỉ tiêu."})
     assert reviewed.json()["stage"] == "reviewed"
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_unit_is_put_forward_for_a_movement_by_its_name(standing_body, sqlite_database):
     await standing_body.act("/movements", LAUNCH)
-    (deed,) = sqlite_database.records.list_unit_achievements("ban-dan-toc")
+    (deed,) = sqlite_database.case_queries.list_unit_achievements("ban-dan-toc")
     assert (deed.id, deed.name) == ("chuyen-doi-so-2026-2030", LAUNCH["name"])
     assert [str(deed.first), str(deed.last)] == [LAUNCH["begins_on"], LAUNCH["ends_on"]]

@@ -54,7 +54,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, 
     assert "Thiếu chữ ký" in page.form("return_for_supplement").text  # offered to be chosen
     await send_return(anonymous_client, second, {"reason": "", "reason.phrase": "Thiếu chữ ký"})
     for case in (first, second):
-        assert service.database.records.get_nomination(case).reason == "Thiếu chữ ký"
+        assert service.database.case_queries.get_nomination(case).reason == "Thiếu chữ ký"
 
 
 async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(anonymous_client, service):

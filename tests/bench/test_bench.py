@@ -111,6 +111,6 @@ def test_a_version_that_does_not_exist_is_named():
 def test_the_last_voter_of_a_benchmarks_ballot_waits_for_no_count(tmp_path):
     ballot = new_ballot(3, 1)
     with migrated(tmp_path) as database:
-        database.box.open(ballot, "open", ballot.opens_at)
+        database.ballot_box.open(ballot, "open", ballot.opens_at)
         seconds_to_cast(database, ballot, clients=1)
         assert database.progress.count_pending_effects_of_votes(ballot.id) == 0

@@ -10,7 +10,7 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 from sqlalchemy.orm import Session
 
-from api.services.background.service_health import ServiceHealth, Trouble
+from api.services.background.service_health import HealthProblem, ServiceHealth
 from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
@@ -142,7 +142,7 @@ def test_warnings_alone_exit_with_0_and_the_api_adds_only_its_own(home, doctor, 
     create_key_file(keys := home / "payload.keys")
     append_new_key_to_file(keys)
     with connect(home) as database:
-        database.letters.record_outage("ConnectionRefusedError")
+        database.emails.record_outage("ConnectionRefusedError")
         database.jobs.record_failure(Job.BACKUP, "The disk is full")
     troubles = [{"code": code, "said": f"said of {code}"} for code in ("mail_away", "portal_waits")]
     with serving_text(json.dumps({"troubles": troubles})) as api:
@@ -221,7 +221,7 @@ def test_a_worker_is_reported_as_recently_seen_and_not_as_running(doctor, produc
 
 @pytest.mark.parametrize("code", ["worker_outdated", "worker_keys", "worker_schema"])
 def test_a_worker_with_a_problem_may_have_just_been_stopped(doctor, production, workflow_gaps, code):
-    ServiceHealth.check_temporal.return_value = (Trouble(code, named=("1@old",)),)
+    ServiceHealth.check_temporal.return_value = (HealthProblem(code, named=("1@old",)),)
     _, printed = doctor(**production)
     assert "    Temporal lists a stopped worker for up to 90 seconds." in printed
     assert "    1@old" in printed

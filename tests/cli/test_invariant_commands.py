@@ -47,7 +47,7 @@ def strike_honour(awards):
 
 
 def change_print(awards, **changes):
-    (named,) = awards.database.records.get_decision("d-7").recipients
+    (named,) = awards.database.case_queries.get_decision("d-7").recipients
     awards.rewrite("decision:d-7", recipients=(replace(named, **changes),))
 
 
@@ -73,7 +73,7 @@ def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
     (code,) = re.findall(r"\[(\w+)\] decision:d-7: paper_matches_print", out)
     assert suyton("repair", "accept", code, "--reason", " ")[0] == 2
     assert suyton("repair", "accept", code, "--reason", "Đã đối chiếu bản gốc")[0] == 0
-    entry = awards.database.records.list_chain_entries("province:bac-kan")[-1].entry
+    entry = awards.database.case_queries.list_chain_entries("province:bac-kan")[-1].entry
     assert (entry.tag, entry.reason) == ("process:violation:accepted", "Đã đối chiếu bản gốc")
     assert suyton("verify")[::2] == (0, "")
 

@@ -48,7 +48,7 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
             database.cases.record_round(samples.opened_round(year))
-        kept.write_text(str(database.log.sign_checkpoint_if_log_grew()), "utf-8")
+        kept.write_text(str(database.transparency_log.sign_checkpoint_if_log_grew()), "utf-8")
         assert run([*asked, str(kept)]) == 0
         tamper(database, EDITED)
         rehash_audit_log(database)

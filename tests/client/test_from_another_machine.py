@@ -179,4 +179,4 @@ async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(workstatio
     assert f"✗ {decision}" in capsys.readouterr().err
     assert await workstation.run(*sign, typed=f"{SECRET}\n") == 0
     assert f"✓ {decision}" in capsys.readouterr().err
-    assert service.database.records.get_decision(decision).stage == "signed"
+    assert service.database.case_queries.get_decision(decision).stage == "signed"

@@ -85,7 +85,7 @@ def case_file(sqlite_database, tmp_path):
         sqlite_database.cases.record_nomination(
             replace(step, state=replace(step.state, revision=revision), entry=entry)
         )
-    proofs, key = sqlite_database.log.build_inclusion_proofs([step.state.chain]), LOG_KEYS.own.public_key
+    proofs, key = sqlite_database.transparency_log.build_inclusion_proofs([step.state.chain]), LOG_KEYS.own.public_key
     with build_case_file_zip(proofs, key, [], b"%PDF") as packed:
         (tmp_path / "case.zip").write_bytes(packed.read())
     return tmp_path / "case.zip"

@@ -18,7 +18,7 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
         rulebooks = migrate_and_seed_database(database, store, "son-ha")
     [imported] = database.history_imports.list_imports("son-ha")
     today, rules = imported.case.started_at.date(), rulebooks.in_force("son-ha")
-    year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.records.list_units()]
+    year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.case_queries.list_units()]
     records = database.subject_records.read_records(
         database.subject_records.list_subjects_once(units, with_people=True)
     )

@@ -27,11 +27,11 @@ NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 
 def test_the_province_is_stored_as_in_its_file(sqlite_database):
     expected = load_province_file(sqlite_database)
-    records = sqlite_database.records
-    assert records.list_provinces() == (expected.province,)
-    assert set(records.list_units()) == set(expected.units)
-    assert records.get_bloc_year("vhxh", 2023) == expected.bloc_years[0]
-    assert records.get_council("hoi-dong-tdkt") == expected.council
+    queries = sqlite_database.case_queries
+    assert queries.list_provinces() == (expected.province,)
+    assert set(queries.list_units()) == set(expected.units)
+    assert queries.get_bloc_year("vhxh", 2023) == expected.bloc_years[0]
+    assert queries.get_council("hoi-dong-tdkt") == expected.council
 
 
 def test_people_sign_in_and_hold_what_the_file_gives_them(sqlite_database):
@@ -65,7 +65,7 @@ def test_the_vice_chairman_may_sign_and_the_audit_log_says_since_when(sqlite_dat
     load_province_file(sqlite_database)
     live = sqlite_database.cases.assignment_for("pho-chu-tich", "bac-kan", NOW)
     assert live is not None
-    assert len(sqlite_database.records.list_chain_entries(f"assignment:{live.id}")) == 1
+    assert len(sqlite_database.case_queries.list_chain_entries(f"assignment:{live.id}")) == 1
 
 
 def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
@@ -74,14 +74,14 @@ def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
     left = accounts.get_account("cao-dang")
     accounts.save_account(Account(left.id, left.login, left.name, active=False), None)
     accounts.save_account(accounts.get_account("so-y-te"), "a password of my own")
-    (province,) = sqlite_database.records.list_provinces()
+    (province,) = sqlite_database.case_queries.list_provinces()
     asking = replace(province, keyed_roles=(Role.CHAIRMAN,))
     sqlite_database.organisation.save_province(asking)
     load_province_file(sqlite_database)
-    assert sqlite_database.records.list_provinces() == (asking,)
+    assert sqlite_database.case_queries.list_provinces() == (asking,)
     assert not accounts.get_account("cao-dang").active
     assert sqlite_database.credentials.authenticate_by_password("so-y-te", "a password of my own", NOW) is not None
-    assert len(sqlite_database.records.list_chain_entries("assignment:uy-quyen-ky")) == 1
+    assert len(sqlite_database.case_queries.list_chain_entries("assignment:uy-quyen-ky")) == 1
 
 
 def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database):
@@ -99,13 +99,13 @@ def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_wer
     office = sqlite_database.accounts.get_actor("so-noi-vu")
     sqlite_database.units.set_bloc_leaders("vhxh", 2024, ("so-y-te", "cao-dang"), office, "k1", NOW)
     load_province_file(sqlite_database)
-    records = sqlite_database.records
-    assert records.get_bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
-    assert records.get_bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
-    renamed = records.get_unit_histories().get_history("so-nong-nghiep")
+    queries = sqlite_database.case_queries
+    assert queries.get_bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
+    assert queries.get_bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
+    renamed = queries.get_unit_histories().get_history("so-nong-nghiep")
     assert [one.name for one in renamed.names] == ["Sở Nông nghiệp và Môi trường"]
     assert renamed.name_on(date(2024, 12, 31)) == "Sở Nông nghiệp và Phát triển nông thôn"
-    assert len(records.list_chain_entries("unit:so-nong-nghiep")) == 1
+    assert len(queries.list_chain_entries("unit:so-nong-nghiep")) == 1
 
 
 def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself():
@@ -191,7 +191,7 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
     sqlite_database.migrate()
     assert run(["province", "load", str(BAC_KAN)], environ) == 2
     assert said in capsys.readouterr().err
-    assert not sqlite_database.records.list_provinces()
+    assert not sqlite_database.case_queries.list_provinces()
 
 
 def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(sqlite_database, tmp_path, capsys):
@@ -200,4 +200,4 @@ def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(sqlite_data
     environ = {"SUYTON_DATABASE_URL": str(sqlite_database.engine.url)}
     assert run(["province", "load", str(file)], environ) == 2
     assert "'Ban 😀' cannot be printed" in capsys.readouterr().err
-    assert not sqlite_database.records.list_provinces()
+    assert not sqlite_database.case_queries.list_provinces()

@@ -191,14 +191,16 @@ async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, foun
 
 
 async def test_each_act_was_done_by_the_account_that_may_do_it(played):
-    chain = played.database.records.list_chain_entries("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag")
+    chain = played.database.case_queries.list_chain_entries(
+        "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+    )
     by_people = [(hashed.entry.tag, hashed.entry.account_id) for hashed in chain if hashed.entry.role != "process"]
     assert by_people == [("unit:nomination:proposed", "ban-dan-toc"), ("standing:nomination:appraised", "so-noi-vu")]
 
 
 async def test_no_audit_entry_reveals_a_vote(played):
-    ballot = played.database.records.get_round("2023.vhxh").ballot_id
-    for hashed in played.database.records.list_chain_entries(f"ballot:{ballot}"):
+    ballot = played.database.case_queries.get_round("2023.vhxh").ballot_id
+    for hashed in played.database.case_queries.list_chain_entries(f"ballot:{ballot}"):
         if hashed.entry.tag.endswith(":cast"):
             assert not {"yes", "no", "abstain"} & set(hashed.entry.facts.values())
 
@@ -240,7 +242,7 @@ async def test_only_one_case_passed_its_appraisal_unproven(reader):
 
 
 async def test_opening_the_second_round_again_does_nothing(played):
-    before = played.database.records.list_chain_entries("round:2024.vhxh")
+    before = played.database.case_queries.list_chain_entries("round:2024.vhxh")
     lines: list[str] = []
 
     def play_again() -> None:
@@ -252,7 +254,7 @@ async def test_opening_the_second_round_again_does_nothing(played):
             play_year_leaving_open_tasks(StoryPlayer(site, STORY_ID, lines.append), read_province_file(BAC_KAN))
 
     await asyncio.to_thread(play_again)
-    assert played.database.records.list_chain_entries("round:2024.vhxh") == before
+    assert played.database.case_queries.list_chain_entries("round:2024.vhxh") == before
     assert not [line for line in lines if "✓" in line]
 
 
@@ -361,7 +363,7 @@ async def test_the_shell_lines_of_the_readme_work_as_written(played):
 
 
 async def test_every_chain_holds_afterwards(played):
-    assert list(played.database.records.find_broken_audit_links()) == []
+    assert list(played.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_service_that_is_not_there_ends_the_story_with_a_sentence():

@@ -101,14 +101,14 @@ def format_time_in(**delay):
 
 
 async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http):
-    year, records, tomorrow = get_this_year(), site.database.records, format_time_in(days=1)
+    year, queries, tomorrow = get_this_year(), site.database.case_queries, format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
     round_id = f"{year}.kinh-te"
     round_, case = f"/rounds/{round_id}", f"{round_id}.{nominee}.{MERIT}"
 
     async def do(login, url, act, stage="", **typed):
         path = await submit(http, login, url, act, **typed)
-        assert not stage or records.get_nomination(case).stage == stage
+        assert not stage or queries.get_nomination(case).stage == stage
         return path
 
     async def vote(ballot_id, logins, stage):
@@ -125,7 +125,7 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http
         await do(unit, round_, "submit_self_score", score="95")
     await do(leader, f"{round_}/scores", "adopt_scores")
     await do(leader, round_, "open_ballot", "in_ballot", closes_at=tomorrow)
-    await vote(records.get_round(round_id).ballot_id, units, "acclaimed")
+    await vote(queries.get_round(round_id).ballot_id, units, "acclaimed")
     await do(
         leader,
         round_,
@@ -136,8 +136,8 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http
     await do(OFFICE, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
     sitting = await do(SECRETARY, "/sittings/new", "convene", "in_council", meets_at=format_time_in(minutes=2))
     await do(SECRETARY, sitting, "record_presence", closes_at=tomorrow, present=MEMBERS)
-    await vote(records.get_sitting(records.get_nomination(case).sitting_id).ballot_id, MEMBERS, "awaiting_decision")
+    await vote(queries.get_sitting(queries.get_nomination(case).sitting_id).ballot_id, MEMBERS, "awaiting_decision")
     decision = await do(OFFICE, "/decisions/new", "draft", "in_signing", signer_id=SIGNER)
     await do(SIGNER, decision, "sign", secret=SECRET)
     await do(CLERK, decision, "issue", "awarded", secret=SECRET)
-    assert records.get_nomination(case).decision_number in (await open_page(http, f"/nominations/{case}")).words
+    assert queries.get_nomination(case).decision_number in (await open_page(http, f"/nominations/{case}")).words

@@ -37,7 +37,7 @@ from suyton.domain.units import changes as unit_changes
 from suyton.domain.units import province_procedure as units_province_procedure
 from suyton.domain.units.blocs import BlocAct, BlocYearStage
 from suyton.domain.units.changes import UnitAct, UnitStage
-from suyton.domain.units.province_procedure import CentreAct, CentreStage
+from suyton.domain.units.province_procedure import ProvinceAct, ProvinceStage
 from tests.domain import cases
 from tests.domain.cases import SCOPE_OF, UNIT
 
@@ -68,7 +68,10 @@ CASE_TYPES = {
     "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
     "subscription": CaseType(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),
     "province": CaseType(
-        units_province_procedure.PROCEDURE, CentreAct, CentreStage, province_settings.build_role_scopes(cases.PROVINCE)
+        units_province_procedure.PROCEDURE,
+        ProvinceAct,
+        ProvinceStage,
+        province_settings.build_role_scopes(cases.PROVINCE),
     ),
     "account": CaseType(OF_PEOPLE, PersonAct, PersonStage, SCOPE_OF),
     "fact": CaseType(fact_keeping.PROCEDURE, FactAct, FactStanding, AT_RECORD),

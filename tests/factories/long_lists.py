@@ -20,7 +20,7 @@ async def enter_appraised(
     database: Database, rulebooks: Rulebooks, repairs: WorkflowRepairer, units: Sequence[str], count: int
 ) -> list[str]:
     """Record nominations that await the council, start their workflows, and return their ids."""
-    province = database.records.get_province_of_unit(units[0])
+    province = database.case_queries.get_province_of_unit(units[0])
     rulebook = rulebooks.in_force(province.id).select_rulebook_for_year(YEAR)
     logins = {one.login: one.id for one in database.accounts.list_accounts()}
     officers = {unit: database.accounts.get_actor(logins[unit]) for unit in units}

@@ -85,7 +85,7 @@ class PeopleOffice(Registrar):
             "kind": kind,
             "achievement_id": deed,
             "route": rule.route(kind, within=True),
-            "unit_name": self.database.records.get_unit(unit_id).name,
+            "unit_name": self.database.case_queries.get_unit(unit_id).name,
             "round_id": "",
             "bloc_id": "",
             **pack_of(self.rulebook),
@@ -123,7 +123,7 @@ class PeopleOffice(Registrar):
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
-        cases = (self.database.records.get_nomination(one.nomination_id) for one in grant.standing)
+        cases = (self.database.case_queries.get_nomination(one.nomination_id) for one in grant.standing)
         return [self.process(case, NominationAct.AWARD, **decided) for case in cases]
 
     def awarded(self, case: Nomination, number: int) -> Nomination:
@@ -163,7 +163,7 @@ class PeopleOffice(Registrar):
         plan = imports.plan_import(rows, "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
         imports.start_import(
-            act.key, self.database.records.get_province("bac-kan"), file, encode_batches(plan.changes), store, act
+            act.key, self.database.case_queries.get_province("bac-kan"), file, encode_batches(plan.changes), store, act
         )
         finish_running_imports(self.database, store)
         return act.key

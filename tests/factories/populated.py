@@ -138,7 +138,7 @@ def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
     """Add the sitting ``s-0``, in which everyone present voted for every item."""
     meeting = there.attended(there.sitting("s-0", items))
     there.box_opened(meeting)
-    there.database.box.close(meeting.ballot_id, "close", there.now)
+    there.database.ballot_box.close(meeting.ballot_id, "close", there.now)
     here = len(meeting.roll)
     lines = (TallyLine(one.id, one.unit_name, one.award_id, here, 0, 0, 8, LineResult.CARRIED) for one in items)
     tally = Tally(meeting.ballot_id, meeting.members, here, 10, True, tuple(lines))
@@ -156,7 +156,7 @@ def _under_way(there: Registrar) -> None:
 
 def _tied(there: Registrar) -> None:
     """Add a round whose leader, and a sitting whose chair, must break a tie for one place."""
-    units = there.database.records.get_bloc_year("noi-chinh", 2024).member_unit_ids
+    units = there.database.case_queries.get_bloc_year("noi-chinh", 2024).member_unit_ids
     merits = [(unit, MERIT) for unit in units[:2]]
     round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
     tied = _equal_votes(round_.ballot_id, slated, len(round_.scores))
@@ -179,7 +179,7 @@ def _equal_votes(ballot_id: str, items: list[Nomination], electorate: int, answe
 
 def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
     """Add a nomination to the round of 2023, and take it through its bloc and appraisal."""
-    proposed = there.proposed(there.database.records.get_round("2023.vhxh"), unit, award_id)
+    proposed = there.proposed(there.database.case_queries.get_round("2023.vhxh"), unit, award_id)
     return there.appraise(there.process(proposed, *TO_REPORT))
 
 
@@ -248,11 +248,13 @@ def _subscribed(there: Registrar) -> None:
     request = add_new_webhook_key_pair(Subscribe(admin, *fields), Secrets())
     case = request.build_subscription("s-vanthu", "bac-kan", there.now)
     subscription_store.apply_request(case, request, "subscribe", there.now, there.rulebook)
-    subscription_store.record_key_proof_or_opt_out(case.id, SubscriptionAct.PROVE, there.now)
+    subscription_store.record_receiver_answer(case.id, SubscriptionAct.PROVE, there.now)
     change = add_new_webhook_key_pair(ChangeKey(admin), Secrets())
     subscription_store.apply_request(case, change, "change", there.now, there.rulebook)
-    there.database.order.assign_and_get_last_position()
-    for placed, answer in zip(there.database.order.list_entries_after(10, 3), ("503", "slow", "500"), strict=True):
+    there.database.audit_order.assign_and_get_last_position()
+    for placed, answer in zip(
+        there.database.audit_order.list_entries_after(10, 3), ("503", "slow", "500"), strict=True
+    ):
         entry = placed.sealed.entry
         line = OrderedEntry(placed.place, entry.tag, entry.at, entry.chain)
         for _ in range(10 if answer == "500" else 1):
@@ -290,7 +292,7 @@ def _voted_by_item(there: Registrar) -> None:
     meeting = there.done(there.attended(meeting), OpenItem(office, passed.id))
     there.box_opened(meeting)
     meeting = there.done(meeting, CloseItem(office, meeting.ballot_id))
-    box = there.database.box
+    box = there.database.ballot_box
     box.close(meeting.ballot_id, "close", there.now)
     opened = box.papers(meeting.ballot_id)
     ballot = there.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)

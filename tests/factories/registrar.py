@@ -78,7 +78,7 @@ class Registrar:
         """Migrate the database, load Bắc Kạn unless it has a province, and return a registrar with the 2023 rules."""
         if not is_schema_current(database.engine):
             database.migrate()
-        if not database.records.list_provinces():
+        if not database.case_queries.list_provinces():
             set_up_province(database)
         return cls(database, RulePacks.load().select_rulebook_for_year(2023), datetime.now(UTC))
 
@@ -103,7 +103,7 @@ class Registrar:
         getattr(self.database.cases, f"record_{case_type}")(step, **sheets)
         if not self.keeps_messages:
             drop_messages(self.database)
-        found: CaseT = getattr(self.database.records, f"get_{case_type}")(case_id)
+        found: CaseT = getattr(self.database.case_queries, f"get_{case_type}")(case_id)
         return found
 
     def overwrite(self, case: CaseT, key: str, stage_from: str = "") -> CaseT:
@@ -118,13 +118,13 @@ class Registrar:
 
     def round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
         """Open a bloc's round: launched with ``plan`` if given, or else directly for scoring."""
-        records = self.database.records
-        bloc_year = records.get_bloc_year(bloc_id, year)
-        lines = tuple(ScoreLine(unit, records.get_unit(unit).name) for unit in bloc_year.member_unit_ids)
+        queries = self.database.case_queries
+        bloc_year = queries.get_bloc_year(bloc_id, year)
+        lines = tuple(ScoreLine(unit, queries.get_unit(unit).name) for unit in bloc_year.member_unit_ids)
         blank = blank_round(
             bloc_year,
             self.now,
-            bloc_name=records.get_bloc(bloc_id).name,
+            bloc_name=queries.get_bloc(bloc_id).name,
             scores=lines,
             scores_due_at=self.now + timedelta(days=3),
             **pack_of(self.rulebook),
@@ -169,7 +169,7 @@ class Registrar:
         round_ = self.record_and_reload(replace(step, state=replace(step.state, slate=slate)))
         roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
         box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
-        self.database.box.open(replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since)
+        self.database.ballot_box.open(replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since)
         return round_
 
     def ballot(
@@ -199,7 +199,7 @@ class Registrar:
         """Cast a paper for each voter, with a yes for every candidate."""
         choices = {line.nomination_id: Choice.YES for line in slate}
         for voter in voters:
-            self.database.box.cast(ballot_id, self.actor(voter), choices, next(self._keys), self.now)
+            self.database.ballot_box.cast(ballot_id, self.actor(voter), choices, next(self._keys), self.now)
 
     def counted(self, round_: BlocRound) -> BlocRound:
         tally = self.tally(round_.ballot_id)
@@ -207,10 +207,10 @@ class Registrar:
 
     def tally(self, ballot_id: str) -> Tally:
         """Close the box, open the papers and publish the count."""
-        box = self.database.box
+        box = self.database.ballot_box
         box.close(ballot_id, next(self._keys), self.now)
         opened = box.papers(ballot_id)
-        counted = self.database.records.get_ballot_view(ballot_id).ballot
+        counted = self.database.case_queries.get_ballot_view(ballot_id).ballot
         tally = ballot.tally_ballot(counted, [paper.choices for paper in opened.papers])
         published = PublishedCount(counted, opened.sealed, opened.papers, (), (), tally)
         box.record_count(published, next(self._keys), self.now)
@@ -225,7 +225,7 @@ class Registrar:
             unit_id,
             award_id,
             act.at,
-            unit_name=self.database.records.get_unit(unit_id).name,
+            unit_name=self.database.case_queries.get_unit(unit_id).name,
             summary="Hoàn thành xuất sắc nhiệm vụ năm.\nDẫn đầu phong trào thi đua của khối.",
             **pack_of(self.rulebook),
         )
@@ -259,7 +259,7 @@ class Registrar:
     # --- council and decisions -------------------------------------------------------------
 
     def sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
-        council = self.database.records.get_council("hoi-dong-tdkt")
+        council = self.database.case_queries.get_council("hoi-dong-tdkt")
         blank = blank_sitting(
             sitting_id,
             council,
@@ -296,7 +296,7 @@ class Registrar:
 
     def box_opened(self, meeting: Sitting) -> None:
         box = self.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
-        self.database.box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
+        self.database.ballot_box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
 
     def decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
         blank = blank_decision(
@@ -319,7 +319,7 @@ class Registrar:
         self, decision_id: str, issued_id: str, items: tuple[Nomination, ...], names: Mapping[str, str], **terms: Any
     ) -> Decision:
         """Draft a decision that changes an issued one."""
-        issued = self.database.records.get_decision(issued_id)
+        issued = self.database.case_queries.get_decision(issued_id)
         draft = replace(
             issued,
             id=decision_id,

@@ -40,7 +40,7 @@ class Doors(Site):
         self._logins: dict[str, str] = {}
         self.done_at = 0.0
         """When the latest act was done; 0 before the first."""
-        self._patience = float("inf")
+        self._seconds_left = float("inf")
 
     def close(self) -> None:
         """Hang up; tokens run out by themselves."""
@@ -53,10 +53,10 @@ class Doors(Site):
 
     def all_is_well(self) -> None:
         """From now on there is no excuse."""
-        self.done_at, self._patience = time.monotonic(), PATIENCE_SECONDS
+        self.done_at, self._seconds_left = time.monotonic(), PATIENCE_SECONDS
 
     def is_hopeless(self) -> bool:
-        return time.monotonic() > self.done_at + self._patience
+        return time.monotonic() > self.done_at + self._seconds_left
 
     def send(self, method: str, path: str, **content: Any) -> Json:
         """Send until there is an answer other than “later”; raises Refused or Overdue."""

@@ -49,8 +49,8 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         await died_while(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:
             await office.wait_for_stage(nomination, "awarded")
-        issued = database.records.get_decision(draft)
-        tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(issued.chain)]
+        issued = database.case_queries.get_decision(draft)
+        tags = [hashed.entry.tag for hashed in database.case_queries.list_chain_entries(issued.chain)]
     assert issued.number == "01/QĐ-UBND"
     assert tags == TAGS
     status, output = machine.verify()

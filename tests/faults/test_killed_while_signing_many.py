@@ -39,8 +39,8 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         second_batch = until(signer, signer.post_act("/signing-batches", "second", body), "")
         assert {one["error"] for one in second_batch["items"]} <= {"", "wrong_stage"}
         for decision_id in drafts:
-            assert database.records.get_decision(decision_id).stage == "signed"
-            entries = database.records.list_chain_entries(f"decision:{decision_id}")
+            assert database.case_queries.get_decision(decision_id).stage == "signed"
+            entries = database.case_queries.list_chain_entries(f"decision:{decision_id}")
             assert [line.entry.tag for line in entries].count(SIGNED) == 1
     status, output = machine.verify()
     assert status == 0, output

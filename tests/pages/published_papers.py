@@ -23,16 +23,16 @@ class OnTheList:
 
 def published(registrar: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
-    records = registrar.database.records
+    queries = registrar.database.case_queries
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
-    standing = registrar.issued(records.get_decision("d-1"), paper)
-    registrar.sealed(replace(records.get_decision("d-8"), code="7K3M9QXT24N8"))
-    return OnTheList(standing, records.get_decision("d-0"), _cancelled(registrar))
+    standing = registrar.issued(queries.get_decision("d-1"), paper)
+    registrar.sealed(replace(queries.get_decision("d-8"), code="7K3M9QXT24N8"))
+    return OnTheList(standing, queries.get_decision("d-0"), _cancelled(registrar))
 
 
 def _cancelled(registrar: Registrar) -> Decision:
     """Granted to one, and taken back by a later decision."""
-    waiting = registrar.database.records.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
+    waiting = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
     ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)
     listed = registrar.process(waiting, *ways, sitting_id="s-0")
     granted = registrar.issued(registrar.decision("d-2", (listed,)))

@@ -56,5 +56,5 @@ def with_recorded_acts(app: FastAPI, recorded: RecordedActs) -> FastAPI:
     other.include_router(pages_router)
     install_sign_in_redirects(other)
     other.state.json_routes = app.state.json_routes
-    other.state.container = replace(container, acts=recorded, many_acts=BulkActRunner(container.database.personal))
+    other.state.container = replace(container, acts=recorded, bulk_acts=BulkActRunner(container.database.user_data))
     return other

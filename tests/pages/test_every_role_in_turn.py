@@ -54,7 +54,9 @@ async def test_every_role_does_its_main_task(browser, live_site, width, language
         for box in await secretary.page.locator('[name="present"]').all():
             await box.check()
         await secretary.click("#record_presence button.main")
-    sitting = live_site.database.records.get_sitting(live_site.database.records.get_nomination(case).sitting_id)
+    sitting = live_site.database.case_queries.get_sitting(
+        live_site.database.case_queries.get_nomination(case).sitting_id
+    )
     for login in OTHER_VOTERS:
         async with calling(live_site, login) as member:
             assert (await member.act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})).is_success
@@ -76,7 +78,7 @@ async def test_every_role_does_its_main_task(browser, live_site, width, language
     async with signed_in("kiem-toan") as auditor:
         await auditor.fill(q={"vi": "Ai bỏ phiếu cho {}?", "en": "Who voted for {}?"}[language].format(name))
         await auditor.click()
-        for fact in ("15/15", "Vi Thị Hoài An", live_site.database.records.get_nomination(case).decision_number):
+        for fact in ("15/15", "Vi Thị Hoài An", live_site.database.case_queries.get_nomination(case).decision_number):
             await expect(auditor.page.locator(".facts.summary")).to_contain_text(fact)
 
 
@@ -109,4 +111,4 @@ async def choose_time_later_today():
 
 
 async def wait_for_stage(live_site, case, stage):
-    await wait_until(lambda: live_site.database.records.get_nomination(case).stage is stage)
+    await wait_until(lambda: live_site.database.case_queries.get_nomination(case).stage is stage)

@@ -237,7 +237,7 @@ async def test_what_is_hidden_is_followed_by_nobody(visitor, noun):
 
 @pytest.mark.slow
 async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(visitor, populated):
-    year = populated.database.records.get_bloc_year("vhxh", 2024)
+    year = populated.database.case_queries.get_bloc_year("vhxh", 2024)
     rest = tuple(one for one in year.member_unit_ids if one != "so-y-te")
     populated.database.organisation.save_bloc_year(replace(year, member_unit_ids=rest))
     await sign_in(visitor, "so-y-te")
@@ -259,7 +259,7 @@ NOTED = "Đơn tố cáo của ông Y"
 @pytest.mark.exhaustive
 async def test_what_is_on_a_units_record_is_not_disclosed_to_its_bloc(visitor, populated):
     body = populated.actor("so-noi-vu")
-    case = populated.database.records.get_nomination(HELD)
+    case = populated.database.case_queries.get_nomination(HELD)
     opening = OpenHold(body, HoldCause.DISCIPLINE, "Xem xét kỷ luật", NOTED)
     case = populated.done(case, opening)
     named = {"nomination_id": HELD, "round_id": "2023.vhxh", "unit_id": "so-van-hoa"}

@@ -86,7 +86,7 @@ def populated(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
 
 def put(registrar: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
-    now = getattr(registrar.database.records, "get_" + case.chain.partition(":")[0])(case.id)
+    now = getattr(registrar.database.case_queries, "get_" + case.chain.partition(":")[0])(case.id)
     return registrar.overwrite(replace(case, revision=now.revision + 1), make_unique_key(), now.stage)
 
 
@@ -105,7 +105,7 @@ def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> 
         with monkeypatch.context() as putting_back:  # an item that was set aside is still held
             putting_back.setattr("suyton.adapters.persistence.cases.repository.reserve_nominations", lambda *_: None)
             put(populated, case)
-        receipt = populated.database.records.find_act_receipt(sending.chain, sending.id)
+        receipt = populated.database.case_queries.find_act_receipt(sending.chain, sending.id)
         assert receipt is not None
         return receipt
 
@@ -139,11 +139,11 @@ SOON = (NOW + timedelta(days=40)).isoformat()
 
 def ready(registrar: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     """Cases on which the act may be possible."""
-    case_type, records = request.procedure.noun, registrar.database.records
+    case_type, queries = request.procedure.noun, registrar.database.case_queries
     every: Sequence[Any] = (
-        records.list_nominations(NominationFilter(), "", 200).items
+        queries.list_nominations(NominationFilter(), "", 200).items
         if case_type == "nomination"
-        else getattr(records, f"list_{case_type}s")(limit=200).items
+        else getattr(queries, f"list_{case_type}s")(limit=200).items
     )
     rows = (row for row in request.procedure.transitions if row.act is request.act)
     stages = sorted({stage for row in rows for stage in row.at})

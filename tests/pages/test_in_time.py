@@ -22,7 +22,9 @@ SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
 
 def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
     came, soon, late = (datetime(2026, *day, 3, tzinfo=UTC) for day in ((6, 1), (6, 8), (7, 13)))
-    case = replace(populated.database.records.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None)
+    case = replace(
+        populated.database.case_queries.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None
+    )
     held = replace(case, holds=(Hold("h1", HoldCause.COMPLAINT, soon, "", late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
     ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
@@ -41,7 +43,7 @@ async def test_only_visible_cases_are_timed(visitor):
 async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newest(populated, visitor, monkeypatch):
     there, unit = populated, populated.actor("ban-dan-toc")
     blank = replace(
-        there.database.records.get_nomination(AWARDED),
+        there.database.case_queries.get_nomination(AWARDED),
         stage=NominationStage.NEW,
         revision=0,
         year=2022,
@@ -50,7 +52,7 @@ async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newe
     )
     for id_, kind in (("flood", SUDDEN), ("year", CommendationKind.MERIT)):
         there.moved(replace(blank, id=id_, kind=kind), NominationAct.PROPOSE, there.act(unit))
-    assert there.database.records.list_todos(there.actor("so-noi-vu"), there.now)[0].case.id == "flood"
+    assert there.database.case_queries.list_todos(there.actor("so-noi-vu"), there.now)[0].case.id == "flood"
     await sign_in(visitor, "so-noi-vu")
     for rows in (100, 3):
         monkeypatch.setattr(nomination_list, "PAGE_SIZE", rows)

@@ -26,7 +26,7 @@ async def app(registrar, tmp_path):
 
 def add_people(registrar, stage, count=MANY, like=PROPOSED, **more):
     """So many people of one unit at this stage; their ids, in the order of the lists."""
-    like = registrar.database.records.get_nomination(like)
+    like = registrar.database.case_queries.get_nomination(like)
     added = []
     for number in range(count):
         whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
@@ -78,14 +78,14 @@ async def test_a_round_shows_all_that_was_proposed_in_it(registrar, visitor):
 
 
 async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(registrar, visitor):
-    own = registrar.proposed(registrar.database.records.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
+    own = registrar.proposed(registrar.database.case_queries.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
     add_people(registrar, NominationStage.IN_BLOC, 401, own.id, proposed_at=registrar.now)
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1
 
 
 async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(registrar, visitor):
-    like = registrar.database.records.get_round("2025.kinh-te")
+    like = registrar.database.case_queries.get_round("2025.kinh-te")
     for year in range(2026, 2080):
         put(registrar, like, id=f"{year}.kinh-te", year=year)
     page = await open_as(visitor, "so-noi-vu", "/blocs")
@@ -101,7 +101,7 @@ async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(registrar
 
 
 async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(registrar, visitor):
-    like = registrar.database.records.get_sitting("s-0")
+    like = registrar.database.case_queries.get_sitting("s-0")
     for number in range(20):
         over = {"stage": SittingStage.CANCELLED, "stage_since": registrar.now + timedelta(hours=1)}
         put(registrar, like, id=f"later-{number}", agenda=(), **over)

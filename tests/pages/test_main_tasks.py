@@ -194,7 +194,7 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser,
         row = clerk.page.get_by_role("row", name="Nông Văn Lành")
         await mouse.click(row.get_by_role("button", name="Rút lại"))
     assert mouse.clicks == 3
-    assert site.database.records.get_nomination(case).stage is NominationStage.IN_APPRAISAL
+    assert site.database.case_queries.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
     await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
@@ -214,7 +214,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
         await mouse.click(form.locator("button.main"))
         await officer.assert_sees("3 xong")
     assert mouse.clicks == 2
-    found = {site.database.records.get_nomination(case).decision_number for case in cases}
+    found = {site.database.case_queries.get_nomination(case).decision_number for case in cases}
     assert found == {"12/QĐ-SKHCN"}
 
 
@@ -284,7 +284,7 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
         await clerk.assert_sees("Triệu tập phiên họp Hội đồng.")
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 5 * len(cases) + 4
-    stages = [site.database.records.get_nomination(case).stage for case in cases]
+    stages = [site.database.case_queries.get_nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
 
@@ -307,7 +307,7 @@ async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(brow
         await clerk.page.keyboard.type("Đã xem bản giấy")
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
     assert mouse.clicks == 2 + 3
-    passed = map(site.database.records.get_nomination, cases)
+    passed = map(site.database.case_queries.get_nomination, cases)
     assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
 
 

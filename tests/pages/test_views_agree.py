@@ -26,7 +26,7 @@ def test_the_populated_province_violates_no_invariant(registrar):
 
 
 def merge(registrar, unit_id, successor_id, days_after_award):
-    decided_at = registrar.database.records.get_nomination(AWARDED).decided_at
+    decided_at = registrar.database.case_queries.get_nomination(AWARDED).decided_at
     day = decided_at.astimezone(HANOI).date() + timedelta(days_after_award)
     ending = UnitEnding(day, "7/NQ-HĐND", successor_id)
     registrar.database.units.merge_or_dissolve(unit_id, ending, registrar.actor("so-noi-vu"), "merge", registrar.now)
@@ -39,7 +39,7 @@ def test_statistics_credit_the_unit_that_carried_on_at_the_decision(registrar, f
     merge(registrar, "ban-dan-toc", "so-y-te", first)
     merge(registrar, "so-y-te", "so-van-hoa", second)
     for unit_id in ("", "ban-dan-toc", "so-y-te", "so-van-hoa"):
-        figures = registrar.database.records.compute_statistics(NominationFilter(unit_id=unit_id), registrar.now)
+        figures = registrar.database.case_queries.compute_statistics(NominationFilter(unit_id=unit_id), registrar.now)
         expected = [(credited, 1)] if unit_id in {"", credited} else []
         assert [(one.unit_id, one.cases) for one in figures.honoured] == expected
         assert sum(figures.years.values()) == len(expected)
@@ -53,31 +53,31 @@ async def test_the_list_behind_a_successors_figure_has_the_award(visitor, popula
 
 
 async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, populated):
-    records = populated.database.records
-    draft = populated.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
+    queries = populated.database.case_queries
+    draft = populated.correcting("d-9", "d-0", (queries.get_nomination(AWARDED),))
     with populated.database.engine.begin() as connection:
         outdated = replace(draft, refers_to_number="99/QĐ-UBND")
         connection.execute(update(DecisionRow).filter_by(id=draft.id).values(state=outdated))
     office = await sign_in_client(visitor, "so-noi-vu")
     (listed,) = [one for one in await office.read_list("/decisions") if one["id"] == draft.id]
-    assert listed["refers_to_number"] == records.get_decision("d-0").number
+    assert listed["refers_to_number"] == queries.get_decision("d-0").number
     assert listed | {"next_acts": []} == await office.read(f"/decisions/{draft.id}")
 
 
 def test_a_correction_that_repeats_the_grant_is_refused(registrar):
-    records = registrar.database.records
-    case = records.get_nomination(AWARDED)
+    queries = registrar.database.case_queries
+    case = queries.get_nomination(AWARDED)
     same = {AWARDED: CorrectedDetails(unit=case.unit_name)}
-    recipients = build_change_recipients(records.get_decision("d-0"), (case,), {}, same)
+    recipients = build_change_recipients(queries.get_decision("d-0"), (case,), {}, same)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai", "recipients": recipients}
     with pytest.raises(NameUnchanged):
         registrar.changing("d-9", "d-0", (case,), {}, **terms)
 
 
 def test_a_correction_that_another_has_made_meanwhile_is_not_signed(registrar):
-    records = registrar.database.records
-    again = registrar.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
-    registrar.sealed(records.get_decision("d-8"))
-    current = sync_change_with_grant(again, records.get_decision("d-0"), records.list_decision_changes("d-0"))
+    queries = registrar.database.case_queries
+    again = registrar.correcting("d-9", "d-0", (queries.get_nomination(AWARDED),))
+    registrar.sealed(queries.get_decision("d-8"))
+    current = sync_change_with_grant(again, queries.get_decision("d-0"), queries.list_decision_changes("d-0"))
     with pytest.raises(NameUnchanged):
         registrar.signed(current)

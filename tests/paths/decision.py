@@ -140,7 +140,7 @@ async def reassigned(office: Office) -> None:
         await office.sign_and_issue(draft)
     to_him = Reassign(office.standing, CHAIRMAN.account_id, "Hết phân công", CHAIRMAN.name, Role.CHAIRMAN)
     await office.send_update(f"decision:{draft}", to_him)
-    (task,) = office.database.records.list_case_tasks(f"decision:{draft}")
+    (task,) = office.database.case_queries.list_case_tasks(f"decision:{draft}")
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
     with pytest.raises(NotTheSigner):
         await office.sign_and_issue(draft)

@@ -164,7 +164,7 @@ async def voted_on_afresh_after_a_complaint(office: Office) -> None:
     await office.send_to_appraisal(other)
     await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Kiểm phiếu sai"))
     await office.reopen_nomination(nomination, AnswerComplaint(office.standing, upheld=True, reason="Đúng"))
-    (task,) = office.database.records.list_user_tasks(office.leader, await office.now())
+    (task,) = office.database.case_queries.list_user_tasks(office.leader, await office.now())
     assert (task.act, task.subject) == ("place_on_fresh_ballot", f"nomination:{nomination}")
     handle = office.client.get_workflow_handle(office.round_chain)
     await asyncio.wait_for(handle.result(), 10)

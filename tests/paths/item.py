@@ -66,7 +66,7 @@ async def every_item_put_off_in_the_vote(office: Office) -> None:
         await office.set_item_aside(sitting, nomination, Aside.PUT_OFF)
     done = await office.wait_for_conclusion(sitting)
     assert done.tally.lines == ()
-    assert office.database.records.get_ballot_view(done.ballot_id).stage == "counted"
+    assert office.database.case_queries.get_ballot_view(done.ballot_id).stage == "counted"
     await office.wait_for_stage(cases, "awaiting_council")
 
 

@@ -33,5 +33,5 @@ async def long_list(office: Office) -> None:
         await handle.result()
         kinds = [one.event_type for one in (await handle.fetch_history()).events]
         assert kinds.count(SIGNALLED) == len(names) * acts
-        progress = office.database.records.get_nomination_update_progress(chain)
+        progress = office.database.case_queries.get_nomination_update_progress(chain)
         assert (progress.placed, progress.total) == (len(names), len(names))

@@ -179,7 +179,7 @@ async def numbered_and_forgotten(office: Office) -> None:
     filled = office.get_decision(draft)
     assert filled.numbered_paper is not None
     assert filled.number == written.decision.number == "01/QĐ-UBND"
-    assert office.database.records.find_act_receipt(filled.chain, written.receipt.key) == written.receipt
+    assert office.database.case_queries.find_act_receipt(filled.chain, written.receipt.key) == written.receipt
     await office.seal_and_issue(draft)
     await office.wait_for_stage(first, "awarded")
 
@@ -253,13 +253,13 @@ async def issued_and_forgotten(office: Office) -> None:
     """The issue is only in the audit log, and nobody resends it: the periodic check recovers it."""
     first, second, draft = await office.create_nominations_with_draft()
     await office.prepare_and_sign(draft)
-    records, since, minute = office.database.records, await office.now(), timedelta(minutes=1)
-    unknown = await list_cases_with_unknown_act(records, office.client, since - minute, since + minute)
+    queries, since, minute = office.database.case_queries, await office.now(), timedelta(minutes=1)
+    unknown = await list_cases_with_unknown_act(queries, office.client, since - minute, since + minute)
     assert f"decision:{draft}" not in unknown  # the signature is known
     await office.assign_number(draft)
     sealed = office.add_signature(draft, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
     at = (await office.record_without_workflow(office.get_decision(draft), Issue(office.clerk, sealed))).receipt.at
-    assert await list_cases_with_unknown_act(records, office.client, at, at + minute) == [f"decision:{draft}"]
+    assert await list_cases_with_unknown_act(queries, office.client, at, at + minute) == [f"decision:{draft}"]
     await office.repairs.reconcile(f"decision:{draft}")
     await office.relay_messages()
     await office.wait_for_stage((first, second), "awarded")

@@ -51,7 +51,7 @@ def require_conditions(office: Office, *conditions: Condition, unproven: Unprove
 
 def last_audit_facts(office: Office, nomination: str) -> dict[str, str]:
     """Return what the audit log records of the last act."""
-    return dict(office.database.records.list_chain_entries(f"nomination:{nomination}")[-1].entry.facts)
+    return dict(office.database.case_queries.list_chain_entries(f"nomination:{nomination}")[-1].entry.facts)
 
 
 async def appraised_with_record(office: Office) -> None:

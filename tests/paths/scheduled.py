@@ -64,7 +64,7 @@ async def portal_told(office: Office) -> None:
     """The whole audit log is reported to the portal, in batches."""
     await office.open_round()
     handle = await office.start_workflow(PortalWorkflow.run, f"portal:{uuid4().hex}")
-    assert await handle.result() == office.database.order.assign_and_get_last_position()
+    assert await handle.result() == office.database.audit_order.assign_and_get_last_position()
 
 
 async def letters_sent(office: Office) -> None:
@@ -76,7 +76,7 @@ async def letters_sent(office: Office) -> None:
     office.database.organisation.save_province(PROVINCE)
     today = replace(DAY, day=now.astimezone(HANOI).date(), is_worked=True)
     set_by(office.database, today, "today")  # also when the tests run on a day off
-    office.database.letters.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
+    office.database.emails.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()
     handle = await office.start_workflow(EmailWorkflow.run, f"letters:{uuid4().hex}")
     assert await handle.result() == 1
@@ -86,4 +86,4 @@ async def reminded(office: Office) -> None:
     """A morning on which no unit applies a model."""
     handle = await office.start_workflow(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
     await handle.result()
-    assert not office.database.records.list_notices(office.officer(FIRST), datetime.now(UTC)).items
+    assert not office.database.case_queries.list_notices(office.officer(FIRST), datetime.now(UTC)).items

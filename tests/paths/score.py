@@ -51,7 +51,7 @@ async def scored_by_table(office: Office) -> None:
     await submit_self_sheet(office, FIRST, own(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
-    notices = office.database.records.list_notices(office.officer(FIRST), await office.now()).items
+    notices = office.database.case_queries.list_notices(office.officer(FIRST), await office.now()).items
     adopted = [one for one in notices if one.code == "score_table_adopted"]
     assert {one.facts["version"] for one in adopted} == {"1", "2"}
     typed = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98))
@@ -89,7 +89,7 @@ async def checked_as_assigned(office: Office) -> None:
     now = await office.now()
 
     def told(unit: str, code: str) -> list[tuple[str, ...]]:
-        every = office.database.records.list_notices(office.officer(unit), now).items
+        every = office.database.case_queries.list_notices(office.officer(unit), now).items
         fact_names = ("unit", "before", "after", "reason")
         return [tuple(one.facts[name] for name in fact_names if name in one.facts) for one in every if one.code == code]
 
@@ -106,7 +106,7 @@ def _check_three_sheets_stored(office: Office) -> None:
     assert first.self_score == Decimal("99.0")
     assert first.cross_score == first.final_score == Decimal("98.5")
     assert (second.self_score, second.final_score) == (Decimal("98.0"), Decimal("97.0"))
-    sheets = office.database.records.get_score_sheets_by_hash(office.round)
+    sheets = office.database.case_queries.get_score_sheets_by_hash(office.round)
     assert len(sheets) == 2 * len(office.units) + 1
     for kind, stored in (
         (SheetKind.SELF, first.self_sheet),

@@ -15,14 +15,14 @@ from tests.support.office import Office
 async def voted_on_again_in_the_bloc(office: Office) -> None:
     """Equal votes, one place: before the leader may choose, a second ballot settles it."""
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
-    (task,) = office.database.records.list_case_tasks(office.round_chain)
+    (task,) = office.database.case_queries.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     chosen = round_requests.BreakTie(office.leader, (second,), WHY)
     with pytest.raises(SecondBallotDue):
         await office.send_update(office.round_chain, chosen)
     await office.hold_second_ballot(office.round_chain, office.leader)
     ballot_id = f"{office.round_id}.b2"
-    held = office.database.records.get_ballot_view(ballot_id)
+    held = office.database.case_queries.get_ballot_view(ballot_id)
     assert [one.nomination_id for one in held.ballot.slate] == [first, second]
     await office.cast_second_votes(ballot_id, office.officers, {first: len(UNITS), second: 1})
     await office.wait_for_stage(first, "acclaimed")
@@ -77,7 +77,7 @@ async def too_few_vote_again_in_the_bloc(office: Office) -> None:
     for nomination in (first, second):
         await office.wait_for_outcome(nomination, "ballot_without_quorum")
         assert office.get_stage(nomination) == "in_ballot"
-    (task,) = office.database.records.list_case_tasks(office.round_chain)
+    (task,) = office.database.case_queries.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     await office.hold_second_ballot(office.round_chain, office.leader)
     yes_votes = {first: 1, second: len(office.officers)}

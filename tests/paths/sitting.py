@@ -62,7 +62,7 @@ async def put_off_twice(office: Office) -> None:
         await office.give_opinion(sitting, absent, {nomination: Choice.YES})
     await office.cast_votes(office.members[:12], [nomination])
     await office.wait_for_stage(nomination, "awaiting_decision")
-    tags = [line.entry.tag for line in office.database.records.list_chain_entries(f"nomination:{nomination}")]
+    tags = [line.entry.tag for line in office.database.case_queries.list_chain_entries(f"nomination:{nomination}")]
     assert tags.count("council:nomination:put_off") == 2
 
 

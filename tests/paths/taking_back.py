@@ -117,4 +117,4 @@ async def put_right_at_a_sitting(office: Office) -> None:
     await office.cast_votes([*members[2:13], members[14]], [first, second])
     tally = (await office.wait_for_conclusion(sitting)).tally
     assert [line.yes for line in tally.lines] == [15, 15]
-    assert office.database.records.list_chain_entries(chain)[-1].entry.attachments == (scan,)
+    assert office.database.case_queries.list_chain_entries(chain)[-1].entry.attachments == (scan,)

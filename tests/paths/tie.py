@@ -25,7 +25,7 @@ async def tie_broken_in_the_bloc(office: Office) -> None:
     first, second = await tie_in_bloc(office, TieRule.CASTING)
     assert office.get_stage(first) == office.get_stage(second) == "in_ballot"
     assert office.round.stage == "tied"
-    (task,) = office.database.records.list_case_tasks(office.round_chain)
+    (task,) = office.database.case_queries.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("break_tie", "bloc_leader")
     both = round_requests.BreakTie(office.leader, (first, second), WHY)
     with pytest.raises(TieBreakWrong):
@@ -54,5 +54,5 @@ async def tie_broken_at_the_council(office: Office) -> None:
     assert office.get_nomination(second).outcome == "council_tie_lost"
     held = office.get_sitting(sitting)
     assert held.stage == "concluded"
-    line = office.database.records.list_chain_entries(held.chain)[-1]
+    line = office.database.case_queries.list_chain_entries(held.chain)[-1]
     assert (line.entry.reason, line.entry.account_id) == (WHY, chair.account_id)

@@ -25,7 +25,7 @@ async def key_lost_in_the_bloc(office: Office) -> None:
     await office.environment.sleep(A_DAY)
     await office.wait_for_stage(nomination, "in_bloc")
     assert office.get_nomination(nomination).outcome == "ballot_uncounted"
-    void = office.database.records.get_ballot_view(ballot_id)
+    void = office.database.case_queries.get_ballot_view(ballot_id)
     assert (void.stage, void.tally) == (BallotStage.VOID, None)
     await office.put_to_vote(nomination)
     await office.endorse_in_bloc(nomination)
@@ -77,7 +77,7 @@ async def second_ballot_unopened(office: Office) -> None:
     await office.cast_second_votes(ballot_id, office.officers, {first: len(office.officers), second: 1})
     await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
-    assert office.database.records.get_ballot_view(ballot_id).stage is BallotStage.VOID
+    assert office.database.case_queries.get_ballot_view(ballot_id).stage is BallotStage.VOID
     assert office.round.stage == "tied"
     await office.wait_for_outcome(first, "ballot_uncounted")
     await office.hold_second_ballot(office.round_chain, office.leader)
@@ -116,7 +116,7 @@ def key_file(office: Office, ballot_id: str) -> File:
 async def _check_notified_once(office: Office) -> None:
     """The standing body has one notice, which names the folder."""
     await office.environment.sleep(timedelta(minutes=1))
-    page = office.database.records.list_notices(office.standing, await office.now(), limit=200)
+    page = office.database.case_queries.list_notices(office.standing, await office.now(), limit=200)
     notices = [notice for notice in page.items if notice.code == "ballot_key_missing"]
     assert len(notices) == 1
     assert notices[0].facts["folder"].endswith("ballot-keys")

@@ -47,7 +47,7 @@ async def merged_and_carried_on(office: Office) -> None:
     office.database.units.merge_or_dissolve(FIRST, ending, office.standing, "merged", now)
     await office.act_on_nomination(nomination, Withdraw(create_officer(office, SECOND), "Đơn vị đã sáp nhập"))
     assert office.get_stage(nomination) == "withdrawn"
-    entered = office.database.records.list_chain_entries(f"nomination:{nomination}")[-1].entry
+    entered = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")[-1].entry
     assert (entered.account_id, entered.on_behalf_of) == (SECOND, FIRST)
 
 

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from itertools import filterfalse, product
 from typing import Any
 
-from api.features.reports.honours_service import HonourList
+from api.features.reports.honours_service import HonourIndex
 from api.services.papers.of_decisions import apply_later_amendments
 from api.services.visibility import compute_visibility
 from suyton.domain.authority import Actor, Role
@@ -80,7 +80,7 @@ def _is_for_scope(turn: Turn, task) -> bool:
 class Checks:
     def __init__(self, world: World, view: View, ledger: Ledger) -> None:
         self._world, self._view, self._ledger = world, view, ledger
-        self._records = world.records
+        self._queries = world.case_queries
         self._record_names: dict[str, str] = {}
         self._past: dict[str, dict[date, Any]] = {}
 
@@ -134,7 +134,7 @@ class Checks:
         return any(
             ballot.ballot.id in self._world.lost_keys
             for case in voting
-            for ballot in self._records.list_ballot_views(case.chain)
+            for ballot in self._queries.list_ballot_views(case.chain)
         )
 
     def _check_overtaken(self, change, code: str) -> Findings:
@@ -169,7 +169,7 @@ class Checks:
 
     def _is_listed(self, turn: Turn, task) -> bool:
         """Return whether the user's own list has the task. A parent gets none in a round in which it takes part."""
-        listed = self._records.list_user_tasks(turn.actor, turn.step.at)
+        listed = self._queries.list_user_tasks(turn.actor, turn.step.at)
         return any((one.subject, one.act, one.scope_id) == (task.subject, task.act, task.scope_id) for one in listed)
 
     def _check_who_acted(self, turn: Turn) -> Findings:
@@ -261,7 +261,7 @@ class Checks:
             for day in earlier:  # a wait went through these days, and nobody saw how they ended
                 days.pop(day, None)
             days[last] = case
-        if case.destroyed_at and case.subject_id not in self._view.records:
+        if case.destroyed_at and case.subject_id not in self._view.case_queries:
             self._record_names.pop(case.subject_id, None)
             return
         record = self._view.database.subject_records.record(case.honoured_id)
@@ -294,7 +294,7 @@ class Checks:
         notes, grant = self._ledger.notes[case.id], award.grant
         pairs = {}
         if award.cancellation is None:
-            papers = apply_later_amendments(self._world.container.papers, self._records.get_decision(grant.id))
+            papers = apply_later_amendments(self._world.container.paper_sources, self._queries.get_decision(grant.id))
             printed = [one for one in papers.standing if one.nomination_id == case.id]
             printed_names = [(one.honoured_name, one.particulars.post) for one in printed]
             pairs["the standing of a granted award"] = case.stage, "awarded"
@@ -359,7 +359,7 @@ class Checks:
         scans = [one.paper.sha256 for one in sitting.opinions if one.paper]
         if len(set(scans)) < len(scans):
             yield Finding(Invariant.ONE_VOICE, "one scan answers for two members", sitting.chain)
-        for ballot in self._records.list_ballot_views(sitting.chain):
+        for ballot in self._queries.list_ballot_views(sitting.chain):
             lines = ballot.tally.lines if ballot.tally and not ballot.tally.quorum_met else ()
             if any(line.yes or line.no for line in lines):
                 kind = "a count without a quorum is opened"
@@ -484,17 +484,17 @@ class Checks:
                     found += compare(Invariant.ONE_SOURCE, kind, path, *pair)
         for one in filterfalse(is_explained, list_violations(self._view.database)):
             found.append(Finding(one.invariant, f"suyton verify reports {one.invariant}", str(one)))
-        if broken := list(self._records.find_broken_audit_links()):
+        if broken := list(self._queries.find_broken_audit_links()):
             found.append(Finding("audit_log", "its hash chain is broken", str(broken)))
         return found
 
     def _check_lists(self, now: datetime) -> Findings:
         database, office = self._view.database, self._view.actors["so-noi-vu"]
-        visibility = compute_visibility(self._records, office, now)
+        visibility = compute_visibility(self._queries, office, now)
         listed = {
             honour.nomination_id
-            for unit in self._records.list_units()
-            for line in HonourList(database, load_rule_packs(), visibility, office, "", unit.id, now).read_page().items
+            for unit in self._queries.list_units()
+            for line in HonourIndex(database, load_rule_packs(), visibility, office, "", unit.id, now).read_page().items
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

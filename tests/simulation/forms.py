@@ -286,7 +286,7 @@ def _cancel(form: Form) -> dict[str, Any]:
 def _vote(form: Form) -> dict[str, Any]:
     """Say yes to most. In a bloc everybody often agrees to all, which makes ties."""
     if form.move.noun == "ballot":
-        items = form.view.database.records.get_ballot_view(form.case.id).ballot.slate
+        items = form.view.database.case_queries.get_ballot_view(form.case.id).ballot.slate
     else:
         items = form.state.agenda
     if form.chance(0.6):

@@ -88,7 +88,7 @@ class Ledger:
         elif case_type == "decision":
             self._enter_on_decision(view.states[receipt["chain"]], move, step)
         elif case_type == "ballot":
-            self._enter_paper(view.database.records.get_ballot_view(case_id).ballot, step.login)
+            self._enter_paper(view.database.case_queries.get_ballot_view(case_id).ballot, step.login)
         elif case_type == "sitting":
             self._enter_on_sitting(move, step)
         elif move == "record_consent":

@@ -43,7 +43,7 @@ class View:
         """Those written since the refresh before; so are the notices."""
         self.notices: list[NoticeRow] = []
         self.tasks: list[TaskRow] = []
-        self.records: dict[str, SubjectRow] = {}
+        self.case_queries: dict[str, SubjectRow] = {}
         self.own_award_ids: set[str] = set()
         self._last_ids = {EntryRow: 0, NoticeRow: 0}
         self.refresh()
@@ -53,11 +53,11 @@ class View:
             self.entries = self._read_new(session, EntryRow)
             self.notices = self._read_new(session, NoticeRow)
             tasks = session.scalars(select(TaskRow)).all()
-            self.records = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
+            self.case_queries = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
         self.own_award_ids |= {one.facts["award"] for one in self.entries if one.tag == "administrator:award:set"}
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
         for chain in filter(is_workflow_case_chain, self.touched):
-            self.states[chain] = self.database.records.get_case(chain)
+            self.states[chain] = self.database.case_queries.get_case(chain)
         others = (one for one in self.touched if not is_workflow_case_chain(one))
         if not self.actors or not all(one.startswith(_CHAINS_WITHOUT_ROLES) for one in others):
             accounts = self.database.accounts
@@ -69,7 +69,7 @@ class View:
         with Session(self.database.engine) as session:
             chains = set(session.scalars(select(EntryRow.chain).where(EntryRow.id > self._last_ids[EntryRow])))
         for chain in filter(is_workflow_case_chain, chains):
-            self.states[chain] = self.database.records.get_case(chain)
+            self.states[chain] = self.database.case_queries.get_case(chain)
 
     def _read_new(self, session: Session, table) -> list:
         newer = select(table).where(table.id > self._last_ids[table]).order_by(table.id)
@@ -92,7 +92,7 @@ class View:
             return list(session.scalars(select(FactRow).order_by(FactRow.id)))
 
     def get_unit_name(self, unit_id: str) -> str:
-        return self.database.records.get_unit(unit_id).name
+        return self.database.case_queries.get_unit(unit_id).name
 
     def list_states(self, case_type: str, *stages: str) -> list[Any]:
         found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{case_type}:"))
@@ -121,7 +121,7 @@ class View:
         stageless = {
             "province": lambda: [PROVINCE],
             "bloc": lambda: [BLOC],
-            "unit": lambda: set(database.records.list_administered_units(PROVINCE)) - {OUTSIDER},
+            "unit": lambda: set(database.case_queries.list_administered_units(PROVINCE)) - {OUTSIDER},
             "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
             "assignment": lambda: [one.id for one in database.accounts.list_signing_assignments(PROVINCE)],
         }

@@ -135,7 +135,7 @@ class World:
     ) -> None:
         self.container = app.state.container
         self.database: Database = self.container.database
-        self.records = self.database.records
+        self.case_queries = self.database.case_queries
         self._http = http
         self._clock = clock
         self._traffic = traffic
@@ -191,7 +191,7 @@ class World:
     async def _finish_history_imports(self) -> None:
         async with asyncio.timeout(PATIENCE_SECONDS):
             while self.database.history_imports.list_running_imports():
-                await self.container.acts.history.starter.run_once()
+                await self.container.acts.history_imports.starter.run_once()
                 await asyncio.sleep(0.05)
 
     def lose_ballot_keys(self) -> None:
@@ -286,7 +286,7 @@ class World:
             return await self.request(step.login, step.path, {}, key, {"file": step.files[0]})
         for content in step.files:
             stored = self.container.store.put(io.BytesIO(content), "application/pdf", "file", "other")
-            self.database.handed_in.record_upload(stored, step.login, stored.name, datetime.now(UTC))
+            self.database.uploads.record_upload(stored, step.login, stored.name, datetime.now(UTC))
         answer = await self.request(step.login, step.path, step.body, key)
         async with asyncio.timeout(PATIENCE_SECONDS):
             while step.move == PROPOSE_LIST and answer.is_success and not answer.json()["is_finished"]:

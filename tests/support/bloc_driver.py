@@ -54,7 +54,7 @@ class BlocDriver(CaseDriver):
 
     @property
     def round(self) -> BlocRound:
-        return self.database.records.get_round(self.round_id)
+        return self.database.case_queries.get_round(self.round_id)
 
     @property
     def round_chain(self) -> str:
@@ -104,10 +104,10 @@ class BlocDriver(CaseDriver):
     async def cast_votes(self, voters: Sequence[Actor], chosen: Sequence[str]) -> None:
         """Have each voter say yes to those chosen, and signal the turnout to the workflow."""
         for voter in voters:
-            owned = self.database.outbox.list_pending_updates(100)
+            owned = self.database.turnout_outbox.list_pending_updates(100)
             assert not owned, "every turnout so far was relayed"
             ballot_id = self._find_open_ballot(voter)
-            slate = self.database.records.get_ballot_view(ballot_id).ballot.slate
+            slate = self.database.case_queries.get_ballot_view(ballot_id).ballot.slate
             names = (one.nomination_id for one in slate)
             choices = {name: Choice.YES if name in chosen else Choice.NO for name in names}
             await self._cast_vote(ballot_id, voter, choices)
@@ -119,21 +119,21 @@ class BlocDriver(CaseDriver):
             await self._cast_vote(ballot_id, voter, choices)
 
     def _find_open_ballot(self, voter: Actor) -> str:
-        tasks = self.database.records.list_user_tasks(voter, LONG_AGO.replace(year=2090))
+        tasks = self.database.case_queries.list_user_tasks(voter, LONG_AGO.replace(year=2090))
         ballots = [task.subject for task in tasks if task.subject.startswith("ballot:")]
         return ballots[-1].removeprefix("ballot:")
 
     async def _cast_vote(self, ballot_id: str, voter: Actor, choices: Mapping[str, Choice]) -> None:
         """Cast a paper, and signal the workflow as the API's relay does."""
         key = f"paper-{voter.account_id}"
-        self.database.box.cast(ballot_id, voter, choices, key, await self.now())
-        for pending in self.database.outbox.list_pending_updates(100):
+        self.database.ballot_box.cast(ballot_id, voter, choices, key, await self.now())
+        for pending in self.database.turnout_outbox.list_pending_updates(100):
             turnout = pending.turnout
             handle = self.client.get_workflow_handle(pending.workflow_id)
             owner = BlocRoundWorkflow if pending.workflow_id.startswith("round:") else SittingWorkflow
             cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
             await handle.signal(owner.votes_cast, cast)
-            self.database.outbox.delete_sent_updates([pending.id])
+            self.database.turnout_outbox.delete_sent_updates([pending.id])
 
     async def report_round(self, key: str = "") -> Receipt:
         request = ReportRound(self.leader, remark="Báo cáo của khối")

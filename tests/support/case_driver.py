@@ -142,7 +142,7 @@ class CaseDriver:
             )
         except WorkflowUpdateFailedError as failure:
             # As in the API: where the engine lost the task, it asks again for what is done already.
-            if done := self.database.records.find_act_receipt(workflow_id, key):
+            if done := self.database.case_queries.find_act_receipt(workflow_id, key):
                 return done
             raise find_refusal_in_causes(failure) or failure from failure
         return receipt
@@ -226,7 +226,7 @@ class CaseDriver:
     # --- watching ------------------------------------------------------------------------------
 
     def get_nomination(self, nomination: str) -> Nomination:
-        return self.database.records.get_nomination(nomination)
+        return self.database.case_queries.get_nomination(nomination)
 
     def get_stage(self, nomination: str) -> str:
         return self.get_nomination(nomination).stage.value
@@ -249,7 +249,7 @@ class CaseDriver:
 
     async def count_notices(self, reader: Actor) -> Counter[str]:
         """Count the reader's notices by code."""
-        page = self.database.records.list_notices(reader, await self.now(), limit=200)
+        page = self.database.case_queries.list_notices(reader, await self.now(), limit=200)
         return Counter(notice.code for notice in page.items)
 
     async def wait_for_notice(self, unit: str, code: str) -> None:

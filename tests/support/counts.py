@@ -6,7 +6,7 @@ from hashlib import sha256
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, tally_ballot
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio
 from tests.factories.blanks import FLAG
@@ -53,7 +53,7 @@ def published(voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nn
     return PublishedCount(
         ballot=held,
         sealed=tuple(sorted(fake_paper_hash(n) for n in range(len(papers)))),
-        papers=tuple(PublishedPaper(paper) for paper in papers),
+        papers=tuple(PublishedBallotPaper(paper) for paper in papers),
         opinions=(),
         ranking=ranking,
         tally=tally_ballot(held, papers, ranking),

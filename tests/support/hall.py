@@ -39,21 +39,21 @@ class Hall:
 
     def casts(self) -> list[SealedEntry]:
         """The audit entries of the papers that were cast."""
-        entries = self.database.records.list_chain_entries(f"ballot:{self.ballot.id}")
+        entries = self.database.case_queries.list_chain_entries(f"ballot:{self.ballot.id}")
         return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
 
     def close(self) -> int:
         """Close the box; how many papers it holds, by the roll."""
-        return self.database.box.close(self.ballot.id, "close", datetime.now(UTC)).cast
+        return self.database.ballot_box.close(self.ballot.id, "close", datetime.now(UTC)).cast
 
     def check_agreement(self) -> int:
         """Assert that papers, marks on the roll and audit entries agree in number and hashes."""
         cast = self.close()
-        opened = self.database.box.papers(self.ballot.id)
+        opened = self.database.ballot_box.papers(self.ballot.id)
         hashes = sorted(hashed.entry.facts["paper"] for hashed in self.casts())
         assert list(opened.sealed) == hashes
         assert len(opened.papers) == cast == len(hashes)
-        assert list(self.database.records.find_broken_audit_links()) == []
+        assert list(self.database.case_queries.find_broken_audit_links()) == []
         return cast
 
 
@@ -63,4 +63,4 @@ async def open_hall(database: Database, folder: Path) -> Hall:
     there = Registrar(database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
     app = await build_app(database, folder)
-    return Hall(app, database, database.records.get_ballot_view(round_.ballot_id).ballot)
+    return Hall(app, database, database.case_queries.get_ballot_view(round_.ballot_id).ballot)

@@ -167,7 +167,7 @@ class Office(BlocDriver):
     # --- the council -------------------------------------------------------------------------------
 
     def get_sitting(self, sitting_id: str) -> Sitting:
-        return self.database.records.get_sitting(sitting_id)
+        return self.database.case_queries.get_sitting(sitting_id)
 
     async def build_sitting(self, nominations: Sequence[str], body: Station = Station.COUNCIL) -> Sitting:
         """Build a sitting on these nominations that meets in a minute."""
@@ -231,7 +231,7 @@ class Office(BlocDriver):
     # --- the decision ------------------------------------------------------------------------------
 
     def get_decision(self, decision_id: str) -> Decision:
-        return self.database.records.get_decision(decision_id)
+        return self.database.case_queries.get_decision(decision_id)
 
     async def build_decision(self, nominations: Sequence[str], award: str = MERIT) -> Decision:
         now = await self.now()

@@ -99,10 +99,10 @@ def all_agree(ballot: WatchedBallot) -> None:
     The key must be gone, and the audit log intact.
     """
     with ballot.machine.database() as database:
-        published = database.box.published(BALLOT)
-        turnout = database.box.turnout(BALLOT)
-        chain = database.records.list_chain_entries(f"ballot:{BALLOT}")
-        broken = list(database.records.find_broken_audit_links())
+        published = database.ballot_box.published(BALLOT)
+        turnout = database.ballot_box.turnout(BALLOT)
+        chain = database.case_queries.list_chain_entries(f"ballot:{BALLOT}")
+        broken = list(database.case_queries.find_broken_audit_links())
     casts = [one for one in chain if one.entry.tag == CAST_TAG]
     receipts = ballot.receipts.values()
     assert sorted(published.sealed) == sorted(str(receipt["paper"]) for receipt in receipts)

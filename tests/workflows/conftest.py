@@ -52,9 +52,9 @@ async def signing_office(
             sender,
             paperwork,
             sqlite_database.certificates,
-            sqlite_database.read_papers,
+            sqlite_database.read_drafts,
             lambda _: office.rulebook.base_wages,
-            sqlite_database.laid_drafts.get_signing_options,
+            sqlite_database.unsigned_drafts.get_signing_options,
             sqlite_database.final_checks.check_next_step,
         )
         decision = await submit_for_signature(office)

@@ -17,7 +17,7 @@ async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> st
     unit = office.get_nomination(nomination).unit_id
     chain, done_as = f"nomination:{nomination}", build_update_id(unit, key)
     refused = ""
-    while office.database.records.find_act_receipt(chain, done_as) is None:
+    while office.database.case_queries.find_act_receipt(chain, done_as) is None:
         if refused:
             return refused
         try:

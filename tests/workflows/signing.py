@@ -32,7 +32,7 @@ class SigningOffice:
 
     @property
     def now(self) -> Decision:
-        return self.database.records.get_decision(self.decision_id)
+        return self.database.case_queries.get_decision(self.decision_id)
 
     def file(self, stage: str) -> bytes:
         return self.office.read_file(getattr(self.now, stage))

@@ -160,7 +160,7 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         assert old.due_at - begun > timedelta(days=20)  # twenty
 
         await office.pass_appraisal(old.id)
-        old_rules = rulebooks.of(sqlite_database.records.get_nomination(old.id))
+        old_rules = rulebooks.of(sqlite_database.case_queries.get_nomination(old.id))
         assert (old_rules.pack_id, old_rules.pack_sha256) == (old.pack_id, old.pack_sha256)
         office.rulebook = old_rules.to_vote_on([MERIT])
         decision = await office.put_in_draft(old.id)
@@ -168,9 +168,9 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         await office.wait_for_stage(old.id, "awarded")
         await office.wait_for_workflow_end(old.id)
 
-        issued = sqlite_database.records.get_decision(decision)
+        issued = sqlite_database.case_queries.get_decision(decision)
         check_issued(issued)
-        assert [one.entry.tag for one in sqlite_database.records.list_chain_entries(issued.chain)] == [
+        assert [one.entry.tag for one in sqlite_database.case_queries.list_chain_entries(issued.chain)] == [
             "standing:decision:drafted",
             "standing:decision:reassigned",
             "signer:decision:prepared",
@@ -179,5 +179,5 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
             "decision:decision:filled",
             "clerk:decision:issued",
         ]
-        check_unchanged(sqlite_database.records.get_nomination(old.id), old)
-        assert list(sqlite_database.records.find_broken_audit_links()) == []
+        check_unchanged(sqlite_database.case_queries.get_nomination(old.id), old)
+        assert list(sqlite_database.case_queries.find_broken_audit_links()) == []

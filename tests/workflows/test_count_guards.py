@@ -36,7 +36,7 @@ async def test_a_ballot_in_which_a_member_would_count_twice_is_held_again(office
     await office.cast_votes(office.members[:14], [nomination])
     with monkeypatch.context() as patch:
         voters = tuple(one.account_id for one in office.members[1:])
-        patch.setattr(office.database.box, "list_voters", lambda _: voters)
+        patch.setattr(office.database.ballot_box, "list_voters", lambda _: voters)
         await office.give_opinion(sitting, office.members[14], {nomination: Choice.YES})
         await wait_until(lambda: office.get_sitting(sitting), lambda one: one.stage == "convened")
     assert office.get_sitting(sitting).tally is None

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 
 async def check_undo(office, chain, undo, actor, seen):
     """The undo is refused at the revision ``seen``, and done at the current one."""
-    now = len(office.database.records.list_chain_entries(chain))
+    now = len(office.database.case_queries.list_chain_entries(chain))
     assert now > seen
     with pytest.raises(CaseChanged):
         await office.send_update(chain, undo(actor, "Nhầm", expected_revision=seen))

@@ -68,7 +68,7 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
         assert outcome in {AlreadySigned.code, WrongStage.code}
         await office.wait_for_stage(leaving, "awarded")
         assert named == {staying, leaving}
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):

@@ -38,11 +38,13 @@ async def appraised(office, *route):
 
 async def assert_progress_reaches(office, chain, placed, total=NAMES):
     expected = PlacingProgress(placed, total)
-    await wait_until(lambda: office.database.records.get_nomination_update_progress(chain), lambda now: now == expected)
+    await wait_until(
+        lambda: office.database.case_queries.get_nomination_update_progress(chain), lambda now: now == expected
+    )
 
 
 def tags(office, name):
-    return [one.entry.tag for one in office.database.records.list_chain_entries(f"nomination:{name}")]
+    return [one.entry.tag for one in office.database.case_queries.list_chain_entries(f"nomination:{name}")]
 
 
 async def accepted(office, chain, count):
@@ -72,7 +74,7 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
     request = TakeBackDraft(office.standing, "Trình nhầm")
     next_act = asyncio.create_task(office.send_update(chain, request))
     await accepted(office, chain, 2)
-    assert len(office.database.records.list_chain_entries(chain)) == 1
+    assert len(office.database.case_queries.list_chain_entries(chain)) == 1
     await release(office.client, chain, A.PLACE_ON_DECISION)
     await next_act
     await office.client.get_workflow_handle(chain).result()
@@ -119,7 +121,7 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await office.withdraw(last)
     await office.wait_for_workflow_end(last)
     await office.cast_votes(office.officers, [last])
-    await wait_until(lambda: office.database.records.get_ballot_view(office.round.ballot_id).stage != "open")
+    await wait_until(lambda: office.database.case_queries.get_ballot_view(office.round.ballot_id).stage != "open")
     await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
     tally = await wait_until(lambda: office.round.tally)
     assert last not in {line.nomination_id for line in tally.lines}

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 
 async def notice_facts(office, code, fact):
     """List one fact of each notice of this code that the unit has, sorted."""
-    page = office.database.records.list_notices(office.officer(FIRST), await office.now(), limit=200)
+    page = office.database.case_queries.list_notices(office.officer(FIRST), await office.now(), limit=200)
     return sorted(one.facts[fact] for one in page.items if one.code == code)
 
 

@@ -30,7 +30,7 @@ async def test_a_case_can_go_this_way(path, dev_server, database):
     async with run_office(dev_server, database) as office:
         await path(office)
         await assert_invariants_hold(database)
-        assert list(database.records.find_broken_audit_links()) == []
+        assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"])
@@ -38,4 +38,4 @@ async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
     async with run_office(time_skipping, database) as office:
         await path(office)
         await assert_invariants_hold(database)
-        assert list(database.records.find_broken_audit_links()) == []
+        assert list(database.case_queries.find_broken_audit_links()) == []

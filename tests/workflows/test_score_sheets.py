@@ -53,7 +53,7 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     round_ = office.round
     assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
     assert size_of(round_) < STATE_AT_MOST_BYTES
-    sheets = office.database.records.get_score_sheets_by_hash(round_)
+    sheets = office.database.case_queries.get_score_sheets_by_hash(round_)
     assert len(sheets) == 3 * UNITS
     assert sum(map(size_of, sheets.values())) > 4 * STATE_AT_MOST_BYTES
 
@@ -70,7 +70,7 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
         assert round_.line(first).cross_score == Decimal("98.0")
-        assert len(sqlite_database.records.get_score_sheets_by_hash(round_)) == len(office.units) + 1
+        assert len(sqlite_database.case_queries.get_score_sheets_by_hash(round_)) == len(office.units) + 1
 
 
 async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(office):
@@ -86,4 +86,4 @@ async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(o
     assert receipt == written
     lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
     await cross_check_sheet(office, first, second, lower, 1)
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []

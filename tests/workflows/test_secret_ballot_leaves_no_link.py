@@ -25,7 +25,7 @@ from suyton.adapters.payloads.codec import AesGcmCodec, with_payload_encryption
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
-from suyton.domain.ballot.published import PublishedPaper, verify_published_count
+from suyton.domain.ballot.published import PublishedBallotPaper, verify_published_count
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
@@ -188,7 +188,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     office, database = polling.office, polling.database
     papers = papers_of(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
-    size = paper.compute_padded_size(database.records.get_ballot_view(polling.ballot_id).ballot)
+    size = paper.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
     revealing = revealing_values(papers, size)
 
     await refused(polling, papers)
@@ -217,7 +217,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     check_silent(counted.lines("ballot_counts", "files"), revealing | secrets)
     assert counted.tables["ballot_papers"] == []
     assert list(polling.keys.iterdir()) == []
-    published = database.box.published(polling.ballot_id)
+    published = database.ballot_box.published(polling.ballot_id)
     (row,) = counted.tables["ballot_counts"]
     assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_published_count(published).encode()))
     assert not verify_published_count(published).discrepancy_count
@@ -248,7 +248,7 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedPaper(CHOICES), 200)).digest(),
+        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), 200)).digest(),
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):
@@ -261,7 +261,7 @@ def test_the_search_finds_what_would_reveal_a_paper(planted):
 
 def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_database):
     """The papers' order follows neither the casting order, nor the roll, nor the hashes."""
-    box, patterns = sqlite_database.box, list(product(Choice, repeat=2))
+    box, patterns = sqlite_database.ballot_box, list(product(Choice, repeat=2))
     met: set[tuple[int, int]] = set()
     position_pairs: set[tuple[int, int]] = set()
     for number in range(BALLOTS):

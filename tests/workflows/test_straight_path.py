@@ -34,5 +34,5 @@ async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server
         flags = await office.put_in_draft(flag, award=FLAG)
         await office.sign_and_issue(flags)
         await office.wait_for_stage(flag, "awarded")
-        assert database.records.get_nomination(flag).decision_number.endswith("/QĐ-UBND")
-        assert list(database.records.find_broken_audit_links()) == []
+        assert database.case_queries.get_nomination(flag).decision_number.endswith("/QĐ-UBND")
+        assert list(database.case_queries.find_broken_audit_links()) == []

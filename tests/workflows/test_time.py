@@ -35,13 +35,13 @@ async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_c
         request = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
         await office.act_on_nomination(nomination, request)
         await time_skipping.sleep(timedelta(days=120))
-        case = sqlite_database.records.get_nomination(nomination)
+        case = sqlite_database.case_queries.get_nomination(nomination)
         assert (case.stage, case.outcome) == ("in_appraisal", "agency_silent")
         with pytest.raises(ConsultationOpen):
             await office.pass_appraisal(nomination)
         chairman = await count_notices(office, Role.CHAIRMAN, "bac-kan")
         assert chairman == {"agency_silent": 1, "nomination_overdue": 1}
-        entries = sqlite_database.records.list_chain_entries(case.chain)
+        entries = sqlite_database.case_queries.list_chain_entries(case.chain)
         noted = [one for one in entries if one.entry.tag == "agency:consultation:silent"]
         assert len(noted) == 1
 
@@ -108,7 +108,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
         assert await office.count_runs(office.round_chain) > 1
         assert await office.send_update(chain, back, key="back") == receipt
         assert first.stage == "reported"
-        assert list(sqlite_database.records.find_broken_audit_links()) == []
+        assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.slow
@@ -129,7 +129,7 @@ async def test_an_act_sent_twice_is_one_act(office):
     await office.open_round()
     await office.propose(FIRST, key="once")
     nomination = await office.propose(FIRST, key="once")
-    entries = office.database.records.list_chain_entries(f"nomination:{nomination}")
+    entries = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")
     assert [hashed.entry.tag for hashed in entries] == ["unit:nomination:proposed"]
 
 
@@ -146,4 +146,4 @@ async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_dat
         chain = ids.nomination_workflow_id(office.get_nomination_id("stranger"))
         status = (await office.client.get_workflow_handle(chain).describe()).status
         assert status is WorkflowExecutionStatus.COMPLETED
-        assert sqlite_database.records.list_chain_entries(chain) == ()
+        assert sqlite_database.case_queries.list_chain_entries(chain) == ()

@@ -31,14 +31,14 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         await office.seal_and_issue(decision_id, publish=True)
         await office.wait_for_stage(nomination, "awarded")
 
-        records = sqlite_database.records
-        decision, case = records.get_decision(decision_id), records.get_nomination(nomination)
+        queries = sqlite_database.case_queries
+        decision, case = queries.get_decision(decision_id), queries.get_nomination(nomination)
         assert (get_signing_date(decision), get_decision_date(decision)) == (new_years_eve, new_year)
         assert decision.number == "01/QĐ-UBND"
-        assert records.peek_next_decision_number(decision, new_year.year) == "02/QĐ-UBND"
-        assert records.peek_next_decision_number(decision, new_years_eve.year) == "01/QĐ-UBND"
+        assert queries.peek_next_decision_number(decision, new_year.year) == "02/QĐ-UBND"
+        assert queries.peek_next_decision_number(decision, new_years_eve.year) == "01/QĐ-UBND"
         found = [
-            {one.id for one in records.list_decisions(filters=DecisionFilter(dated_in=year)).items}
+            {one.id for one in queries.list_decisions(filters=DecisionFilter(dated_in=year)).items}
             for year in (new_years_eve.year, new_year.year)
         ]
         assert found == [set(), {decision_id}]
@@ -54,11 +54,11 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert (honour.year, honour.decided_on) == (case.year, new_year)
         counted = [
-            records.count_by_report_category(NominationFilter(decided=get_reporting_period(year)))
+            queries.count_by_report_category(NominationFilter(decided=get_reporting_period(year)))
             for year in (new_years_eve.year, new_year.year)
         ]
         assert [sum(one.values()) for one in counted] == [0, 1]
-        assert records.compute_statistics(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
+        assert queries.compute_statistics(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
 
 
 async def _sleep_until(office: Office, at: datetime) -> None:
@@ -76,7 +76,7 @@ async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_
         await _sleep_until(office, datetime.combine(last_day, time(8), HANOI) + timedelta(days=2))
         await office.seal_and_issue(decision_id)
         await office.wait_for_stage(nomination, "awarded")
-        case = sqlite_database.records.get_nomination(nomination)
+        case = sqlite_database.case_queries.get_nomination(nomination)
         assert case.decided_at == end_of_day(last_day)
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert honour.decided_on == last_day

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 def causes(office: Office, nomination: str) -> dict[str, Cause | None]:
     """Return the cause of each act on the nomination, by its tag."""
-    entries = office.database.records.list_chain_entries(f"nomination:{nomination}")
+    entries = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")
     return {one.entry.tag: one.caused_by for one in entries}
 
 

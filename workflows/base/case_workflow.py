@@ -14,7 +14,7 @@ from activities.failures import find_refusal_in_causes, is_stale, refusals_as_ap
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import CaseFull
 from suyton.domain.nomination.limits import compute_reminder_time
-from suyton.domain.notices import Cause, Notice, Notices
+from suyton.domain.notices import Notice, Notices, NoticeTrigger
 from suyton.domain.procedure import Act, Step
 from suyton.domain.request import Request
 from suyton.domain.task import Task
@@ -33,15 +33,15 @@ def no_deadline(_: object) -> None:
     pass
 
 
-class MissingStation(Exception):
-    """`run` has no station for an open stage. Temporal retries the task until the code is fixed."""
+class UnhandledStage(Exception):
+    """`run` has no wait for an open stage. Temporal retries the task until the code is fixed."""
 
 
 class CaseWorkflow(RecoverableWorkflow[T]):
     """Validates and records acts, answers the query `status`, waits for the next act, and continues as new.
 
     Only an act changes a case's stage, as the `PROCEDURE` table of its domain package says. A subclass's `run` follows
-    the stage, and calls its *station*, which says who must act and keeps any deadline.
+    the stage, and calls its *wait*, which says who must act and keeps any deadline.
 
     An update handler calls `_record_act`. A signal, a timer or a count has no user, and calls `_write_act`, or
     `_try_write_act` if its act may be refused.
@@ -92,11 +92,11 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         """Record a user's act, signal what follows from it, and return its receipt."""
         patches.deprecate_before_update(request, self._state)
         transition, act = partial(self._compute_step, request), build_user_act(request)
-        return await self._signal_consequences(await self._write_act(transition, act, before_write, cause=request))
+        return await self._signal_consequences(await self._write_act(transition, act, before_write, trigger=request))
 
     async def _write_without_signals(self, request: Request[T]) -> WrittenAct[T]:
         """Write a user's act for a handler that must do something before it signals."""
-        return await self._write_act(partial(self._compute_step, request), build_user_act(request), cause=request)
+        return await self._write_act(partial(self._compute_step, request), build_user_act(request), trigger=request)
 
     async def _signal_consequences(self, written: WrittenAct[T]) -> Receipt:
         return written.receipt
@@ -107,9 +107,9 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         return step
 
     async def _write_act(
-        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
+        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, trigger: NoticeTrigger = None
     ) -> WrittenAct[T]:
-        """Check an act, run `before_write`, and write the act with the notices of its `cause`. Raise if it is refused.
+        """Check an act, run `before_write`, and write the act with the notices of its `trigger`. Raise if it is refused.
 
         A repeated act gets its first receipt.
         """
@@ -120,14 +120,14 @@ class CaseWorkflow(RecoverableWorkflow[T]):
                         return WrittenAct(receipt)
                     before, step = self._state, self._apply_or_refuse(transition, act)
                     await before_write()
-                    receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
+                    receipt, after = await self.save_step(step, self._notices.list_for_act(trigger, step.state))
                     self._case.receipts[act.key] = receipt
                     if not _was_stored_before(step, receipt):
                         self._advance_to(after, step.entry.at)
                         return WrittenAct(receipt, (before, after))
             except ApplicationError as failure:
                 if is_stale(failure) and await self._reload():  # there was a newer state, or a waiting message
-                    return await self._write_act(transition, act, before_write, cause=cause)
+                    return await self._write_act(transition, act, before_write, trigger=trigger)
                 raise
             await self._reload()
             is_only_change = self._state.revision == receipt.sequence == step.state.revision
@@ -160,13 +160,13 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         self.publish_status()
 
     async def _try_write_act(
-        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, cause: Cause = None
+        self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, trigger: NoticeTrigger = None
     ) -> ActResult[T]:
         """Write an act, or return its refusal once the database has confirmed the state."""
         while True:
             revision = self._state.revision
             try:
-                return await self._write_act(transition, act, before_write, cause=cause)
+                return await self._write_act(transition, act, before_write, trigger=trigger)
             except Exception as failure:
                 if (refusal := find_refusal_in_causes(failure)) is None:
                     raise
@@ -286,8 +286,8 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     def _build_next_run_input(self) -> AnyCase: ...
 
     # The released name.
-    async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
-        return await self.save_step(step, self._notices.list_for_act(cause, step.state))
+    async def save_step_with_notices(self, step: Step[T], trigger: NoticeTrigger) -> tuple[Receipt, T]:
+        return await self.save_step(step, self._notices.list_for_act(trigger, step.state))
 
 
 def _was_stored_before(step: Step[T], receipt: Receipt) -> bool:

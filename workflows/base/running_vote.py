@@ -31,7 +31,7 @@ class RunningVote:
     """Runs the activities on a case's current ballot box.
 
     A result must rest only on stored facts. So closing, changing and counting a box carry the case's revision (`owner`), and
-    the database refuses them if that is stale. And a station that began before a reload gets `Reloaded`, and decides again.
+    the database refuses them if that is stale. And a wait that began before a reload gets `Reloaded`, and decides again.
     """
 
     def __init__(
@@ -45,7 +45,7 @@ class RunningVote:
 
     # --- deciding on a state that is still current -----------------------------------------------
 
-    def begin_station(self) -> None:
+    def begin_wait(self) -> None:
         self._reloads_at_begin = self._case.reloads
 
     def was_reloaded(self) -> bool:
@@ -56,7 +56,7 @@ class RunningVote:
             raise Reloaded
 
     def unless_reloaded(self, transition: Transition[T]) -> Transition[T]:
-        """Wrap a transition so that it raises `Reloaded` if the run has reloaded since the station began."""
+        """Wrap a transition so that it raises `Reloaded` if the run has reloaded since the wait began."""
 
         def apply(act: Act) -> Step[T]:
             self.check_not_reloaded()

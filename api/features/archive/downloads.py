@@ -42,7 +42,7 @@ NAMES_ON_COVER = 8
 
 
 def stream_nomination_case_file(container: Container, reader: Reader, nomination_id: str) -> StreamingResponse:
-    case = get_visible_nomination(container.records, reader.visibility, nomination_id)
+    case = get_visible_nomination(container.case_queries, reader.visibility, nomination_id)
     _check_may_download(reader, case)
     packed = build_case_file(container, reader, case, _list_minutes(container, case))
     return stream_file(packed, f"{case.chain.replace(':', '-')}.zip")
@@ -50,7 +50,7 @@ def stream_nomination_case_file(container: Container, reader: Reader, nomination
 
 def stream_decision_case_file(container: Container, reader: Reader, decision_id: str) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
-    case = get_visible_decision(container.records, reader.visibility, decision_id)
+    case = get_visible_decision(container.case_queries, reader.visibility, decision_id)
     _check_may_download(reader, case)
     return stream_file(build_case_file(container, reader, case), f"{case.chain.replace(':', '-')}.zip")
 
@@ -67,16 +67,17 @@ def build_case_file(
     if isinstance(case, Decision):
         return _pack_case_zip(container, reader, case)
     owners = {
-        audit_entry.entry.facts.get("source", "") for audit_entry in container.records.list_chain_entries(case.chain)
+        audit_entry.entry.facts.get("source", "")
+        for audit_entry in container.case_queries.list_chain_entries(case.chain)
     }
     ballots = [
         found.ballot.id
         for owner in sorted(owners - {""})
-        for found in container.records.list_ballot_views(owner)
+        for found in container.case_queries.list_ballot_views(owner)
         if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
     grant_ids = [case.decision_id] if case.decision_id else []
-    changes = container.records.list_issued_changes(grant_ids)
+    changes = container.case_queries.list_issued_changes(grant_ids)
     extra_chains = [f"decision:{one}" for one in grant_ids]
     extra_chains += [one.chain for one in changes if any(to.nomination_id == case.id for to in one.standing)]
     return _pack_case_zip(container, reader, case, ballots, extra_chains, minutes)
@@ -90,7 +91,7 @@ def _pack_case_zip(
     extra_chains: Collection[str] = (),
     minutes: NamedFiles = (),
 ) -> BinaryIO:
-    log, chain = container.database.log, case.chain
+    log, chain = container.database.transparency_log, case.chain
     key, proofs = (
         log.public_key,
         log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains]),
@@ -102,11 +103,11 @@ def _pack_case_zip(
         case.title,
         _list_cover_lines(container, reader, case),
         [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
-        container.papers.office_of(case.province_id),
-        container.papers.get_vietnamese_label,
+        container.paper_sources.office_of(case.province_id),
+        container.paper_sources.get_vietnamese_label,
     )
     at = entries[-1].sealed.entry.at
-    rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
+    rendered = container.paper_sources.renderer.render(DocumentKind.CASE_HISTORY, content, at)
     papers = list_named_papers(container, (one.sealed.entry for one in entries))
 
     def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
@@ -114,7 +115,7 @@ def _pack_case_zip(
             if container.store.has(paper.sha256):
                 yield name, container.store.open(paper.sha256)
         for ballot in ballots:
-            text = count_file.serialize_published_count(container.database.box.published(ballot))
+            text = count_file.serialize_published_count(container.database.ballot_box.published(ballot))
             yield f"{ballot}.count.json", BytesIO(text.encode())
         judged = any("rules_sha256" in one.sealed.entry.facts for one in entries)
         if judged and isinstance(case, Nomination):
@@ -126,7 +127,7 @@ def _pack_case_zip(
 
 
 def _list_cover_lines(container: Container, reader: Reader, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
-    wording, label = container.wording, container.papers.get_vietnamese_label
+    wording, label = container.wording, container.paper_sources.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
         yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
@@ -136,7 +137,7 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
         )
         listed = wording.format_message("vi", "summary.and_others", names=names, count=others) if others > 0 else names
         yield wording.format_message("vi", "summary.recipients"), listed
-        yield from list_grant_lines(wording, "vi", summarise_decision(container.records, case))
+        yield from list_grant_lines(wording, "vi", summarise_decision(container.case_queries, case))
         if case.kind is DecisionKind.CANCEL and case.total_vnd:
             yield (
                 wording.format_message("vi", "summary.prize"),
@@ -152,16 +153,16 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
 
 def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str, BinaryIO]]:
     """Yield the minutes of each body that voted on the case: rendered, or the scan of a vote on paper."""
-    sources = container.papers
-    for vote in load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id].votes:
+    sources = container.paper_sources
+    for vote in load_case_summaries(container.case_queries, container.rulebooks, EVERYTHING, [case])[case.id].votes:
         voters: BlocRound | Sitting
         if vote.body is Station.BLOC:
-            voters, kind = container.records.get_round(case.round_id), DocumentKind.BLOC_MINUTES
+            voters, kind = container.case_queries.get_round(case.round_id), DocumentKind.BLOC_MINUTES
             if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(voters):
                 pdf = render_round_pdf(sources, voters.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
         else:
-            voters, kind = container.records.get_sitting(case.sitting_id), DocumentKind.COUNCIL_MINUTES
+            voters, kind = container.case_queries.get_sitting(case.sitting_id), DocumentKind.COUNCIL_MINUTES
             if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(voters):
                 pdf = render_sitting_pdf(sources, voters.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
@@ -179,7 +180,7 @@ _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_T
 
 def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
     """List each attached paper once, with its file name and the first entry that has it."""
-    label, found = container.papers.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
+    label, found = container.paper_sources.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
     for entry in entries:
         for paper in (one for one in entry.attachments if one.sha256 not in found):
             found[paper.sha256] = _build_file_name(label("paper", paper.kind).partition(" (")[0], paper), entry, paper

@@ -41,7 +41,7 @@ def stream_archive_package(container: Container, province_id: str, year: int, re
     dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
-    if container.database.log.public_key is None:
+    if container.database.transparency_log.public_key is None:
         raise LogUnsigned()
     package = ArchivePackage(container, province_id, year, dossiers, reader)
     headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
@@ -72,7 +72,7 @@ class ArchivePackage:
         return f"nop-luu-{self.province_id}-{self.year}"
 
     def stream_zip(self) -> Iterator[bytes]:
-        province = self.container.records.get_province(self.province_id)
+        province = self.container.case_queries.get_province(self.province_id)
         info = {
             "Source-Organization": province.standing_body_name,
             "External-Identifier": self.name,
@@ -87,7 +87,7 @@ class ArchivePackage:
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
             yield path, build_case_file(self.container, self.reader, case)
-            entries = self.container.records.list_chain_entries(case.chain)
+            entries = self.container.case_queries.list_chain_entries(case.chain)
             named_papers = list_named_papers(self.container, (one.entry for one in entries))
             missing = [paper for *_, paper in named_papers if not self.container.store.has(paper.sha256)]
             files.append(self._build_dossier_index_row(number, case, path, len(named_papers), missing))

@@ -65,6 +65,6 @@ def download_archive_package(
 ) -> StreamingResponse:
     """Stream the dossiers to hand over as one BagIt bag in a ZIP file."""
     check_visible(
-        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
+        visibility.can_read_whole_province(province_id), "province", container.case_queries.get_province(province_id).id
     )
     return stream_archive_package(container, province_id, year, Reader(caller.actor, caller.at, visibility))

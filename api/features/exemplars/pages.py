@@ -165,7 +165,7 @@ def list_own_units_that_may_adopt(ctx: PageContext, exemplar: Exemplar) -> list[
 
 @router.get("/{exemplar_id}/uptake")
 def show_adoption_page(exemplar_id: str, ctx: SignedIn) -> Response:
-    exemplar = ctx.container.records.get_exemplar(exemplar_id)
+    exemplar = ctx.container.case_queries.get_exemplar(exemplar_id)
     check_exemplar_public(exemplar, ctx.visibility)
     adopting_units = list_own_units_that_may_adopt(ctx, exemplar)
     if not adopting_units:

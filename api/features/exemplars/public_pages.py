@@ -36,7 +36,7 @@ def list_exemplars(ctx: AnyContext) -> Response:
     published, filters = list_published_exemplars(ctx.container), _parse_exemplar_filter(ctx)
     return ctx.render_page(
         "features/exemplars/list.html",
-        wanted=filters,
+        filters=filters,
         models=filters.filter_and_sort(published),
         sectors=Counter(one.sector for one in replace(filters, sector="").filter_and_sort(published)),
         years=sorted({one.award.year for one in published}, reverse=True),

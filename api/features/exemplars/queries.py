@@ -23,7 +23,7 @@ PUBLIC = Visibility(everything=False)
 
 def get_visible_exemplar(container: Container, exemplar_id: str, visibility: Visibility = PUBLIC) -> Exemplar:
     """Load an exemplar; raise Unknown unless it is published or the reader may read its unit's data."""
-    exemplar = container.records.get_exemplar(exemplar_id)
+    exemplar = container.case_queries.get_exemplar(exemplar_id)
     if not may_read_unit_data(visibility, exemplar.unit_id):
         check_exemplar_public(exemplar, visibility)
     return exemplar
@@ -56,7 +56,7 @@ def list_published_exemplars(container: Container) -> list[ShownExemplar]:
 
 
 def build_unit_name_lookup(container: Container) -> Callable[[str], str]:
-    units, today = container.records.get_unit_histories(), datetime.now(HANOI).date()
+    units, today = container.case_queries.get_unit_histories(), datetime.now(HANOI).date()
     return lambda unit_id: units.get_history(unit_id).name_on(today)
 
 

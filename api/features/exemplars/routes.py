@@ -15,7 +15,7 @@ from api.schemas.examples import AT
 from api.schemas.responses import Listed
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.auth.identity import get_client_ip
-from api.web.container import AppContainer, DatabaseDep, RecordsDep
+from api.web.container import AppContainer, CaseQueriesDep, DatabaseDep
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -91,9 +91,9 @@ def list_exemplars(visibility: CallerVisibility, container: AppContainer, page: 
 
 
 @router.get("/{exemplar_id}", summary="A model", responses=describe(EXEMPLAR, errors.Unknown))
-def get_exemplar(exemplar_id: str, visibility: CallerVisibility, records: RecordsDep) -> Exemplar:
+def get_exemplar(exemplar_id: str, visibility: CallerVisibility, queries: CaseQueriesDep) -> Exemplar:
     """Get an exemplar with its consents. For its unit and the province's central offices."""
-    model = records.get_exemplar(exemplar_id)
+    model = queries.get_exemplar(exemplar_id)
     check_visible(may_read_unit_data(visibility, model.unit_id), "exemplar", exemplar_id)
     return reading.keep_visible_adoptions(model, visibility)
 

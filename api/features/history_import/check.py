@@ -16,15 +16,15 @@ from api.features.history_import.rows import HistoryRowReader
 from api.features.history_import.setting import HistorySetting, UnitFinder
 from api.features.list_import.import_steps import format_grouped_cell_errors
 from api.features.list_import.list_preview import ListPreview, PlannedChange, RowFilter
-from api.features.list_import.list_review import ListFindings, RowResult, check_column_mapping
-from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.list_review import RowResult, SpreadsheetFindings, check_column_mapping
+from api.features.list_import.preview_building import build_spreadsheet_preview
 from suyton.adapters.features.history_import.store import SqlHistoryImports, decode_batch, encode_batches
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.choice_lists import read_list_from_worksheets
-from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
-from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.entry_reading import parse_worksheets
+from suyton.adapters.spreadsheets.mapping import SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.read_process import parse_worksheets_from_output
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, SpreadsheetEntry
 from suyton.domain.features.history_import.plan import HistoryPlan, HistoryRow, find_complete_years
 from suyton.domain.text.written_dates import is_date_or_year
 
@@ -45,11 +45,11 @@ class HistoryCheck:
     """All that checking a spreadsheet needs, besides the records in the database."""
 
     setting: HistorySetting
-    mapping: ListMapping
+    mapping: SpreadsheetMapping
     saved: Mapping[str, SavedMapping]
     """The corrections to earlier spreadsheets, by the unit whose spreadsheets they were."""
     complete_years: range
-    wanted_rows: RowFilter
+    row_filter: RowFilter
     stored_batches: Sequence[bytes] | None = None
     """The batches of an import with which to compare the spreadsheet."""
     is_imported: bool = False
@@ -68,28 +68,28 @@ class CheckedHistory:
     corrections: SavedMapping
 
 
-def check_history_list(
+def check_history_spreadsheet(
     check: HistoryCheck, worksheets: bytes, imports: SqlHistoryImports, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
     """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
     setting, history = check.setting, HistoryFormat(check.setting, check.mapping)
-    filled = FilledList(history.build(), check.mapping)
+    filled = ParsedSpreadsheet(history.build(), check.mapping)
     begin_step(CheckStep.READING)
     try:
         pages = parse_worksheets_from_output(worksheets)
         owner_id = _find_letterhead_unit(pages, history.units) or setting.province.id
         saved = check.saved.get(owner_id, SavedMapping())
-        filled = read_list_from_worksheets(pages, filled.list_format, check.mapping, saved)
+        filled = parse_worksheets(pages, filled.spreadsheet_format, check.mapping, saved)
         check_column_mapping(filled)
     except FileUnusable as error:
-        return describe_unusable_list(check, error, filled)
+        return describe_unusable_spreadsheet(check, error, filled)
     filled = _drop_entries_without_facts(filled)
     ask_about_namesakes(setting, filled.rows, check.mapping.answers.get(SAME_PERSON, {}))
     reader = HistoryRowReader(setting, history.units)
     rows = {position: row for position, entry in enumerate(filled.rows) if (row := reader.read_row(entry))}
     begin_step(CheckStep.COMPARING)
     findings, batches = _plan_import(check, filled, rows, reader.faults, imports)
-    preview = build_list_preview(setting, filled, findings, check.wanted_rows)
+    preview = build_spreadsheet_preview(setting, filled, findings, check.row_filter)
     if check.stored_batches is not None:
         differences = _compare_with_import(check, check.stored_batches, filled, rows)
         warnings = [setting.say("list.imported_differently")] if differences and check.is_imported else []
@@ -98,18 +98,18 @@ def check_history_list(
     return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
 
 
-def describe_unusable_list(
-    check: HistoryCheck, error: FileUnusable, filled: FilledList | None = None
+def describe_unusable_spreadsheet(
+    check: HistoryCheck, error: FileUnusable, filled: ParsedSpreadsheet | None = None
 ) -> CheckedHistory:
-    filled = filled or FilledList(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
-    findings = ListFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
+    filled = filled or ParsedSpreadsheet(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
+    findings = SpreadsheetFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
     return CheckedHistory(
-        build_list_preview(check.setting, filled, findings, check.wanted_rows), 1, (), "", SavedMapping()
+        build_spreadsheet_preview(check.setting, filled, findings, check.row_filter), 1, (), "", SavedMapping()
     )
 
 
 def _compare_with_import(
-    check: HistoryCheck, batches: Sequence[bytes], filled: FilledList, rows: Mapping[int, HistoryRow]
+    check: HistoryCheck, batches: Sequence[bytes], filled: ParsedSpreadsheet, rows: Mapping[int, HistoryRow]
 ) -> list[PlannedChange]:
     stored = (change for batch in batches for change in decode_batch(batch))
     waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
@@ -121,10 +121,10 @@ def _compare_with_import(
     return found
 
 
-def _drop_entries_without_facts(filled: FilledList) -> FilledList:
+def _drop_entries_without_facts(filled: ParsedSpreadsheet) -> ParsedSpreadsheet:
     """Count the entries whose only fact an answer has left out among the dropped ones."""
 
-    def has_fact(entry: ListEntry) -> bool:
+    def has_fact(entry: SpreadsheetEntry) -> bool:
         return bool(entry.faults) or any(entry.values[name] for name in FACTS)
 
     dropped = (*filled.dropped, *filterfalse(has_fact, filled.rows))
@@ -139,23 +139,25 @@ def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> 
 
 def _plan_import(
     check: HistoryCheck,
-    filled: FilledList,
+    filled: ParsedSpreadsheet,
     rows: Mapping[int, HistoryRow],
     faults: list[CellError],
     imports: SqlHistoryImports,
-) -> tuple[ListFindings, list[bytes]]:
+) -> tuple[SpreadsheetFindings, list[bytes]]:
     """Plan the import of ``rows``, which are keyed by the position of their entry; return findings and batches."""
     setting, positions = check.setting, list(rows)
     warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
     if faults or not rows:
-        return ListFindings(faults=faults or [CellError("", "cell_fault.no_history_rows", {})], warnings=warnings), []
+        return SpreadsheetFindings(
+            faults=faults or [CellError("", "cell_fault.no_history_rows", {})], warnings=warnings
+        ), []
     plan = imports.plan_import(
         list(rows.values()), setting.province.standing_body_id, check.complete_years, setting.awards
     )
     if plan.conflicts:
         conflicts = (filled.rows[positions[at]] for at in plan.conflicts)
         faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicts]
-        return ListFindings(faults=faults, warnings=warnings), []
+        return SpreadsheetFindings(faults=faults, warnings=warnings), []
     results = {positions[at]: RowResult(setting.say("list.kept_apart")) for at in plan.kept_apart}
     results |= {positions[at]: RowResult(is_known=True) for at in plan.known}
     batches = encode_batches(plan.changes)
@@ -163,7 +165,9 @@ def _plan_import(
     for batch in batches:
         digest.update(gzip.decompress(batch))
     summary = list(_summarize_plan(check, plan))
-    return ListFindings(summary=summary, hashes=[digest.hexdigest()[:16]], results=results, warnings=warnings), batches
+    return SpreadsheetFindings(
+        summary=summary, hashes=[digest.hexdigest()[:16]], results=results, warnings=warnings
+    ), batches
 
 
 def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[str, str]]:

@@ -20,8 +20,8 @@ from api.features.list_import.proposal_columns import (
     list_personal_columns,
 )
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
-from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, ListMapping
+from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, SpreadsheetMapping
+from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.features.history_import import phrases as history_phrases
 from suyton.domain.features.history_import.grants import GrantReader, has_reservation
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
@@ -29,10 +29,10 @@ from suyton.domain.nomination.particulars import Honorific
 from suyton.domain.record.award_names import index_awards_by_name
 from suyton.domain.record.earlier_awards import (
     BODY_MARK,
+    AwardingBody,
     AwardReader,
-    Giver,
     count_awards,
-    depends_on_giver,
+    depends_on_body,
     find_award_name,
     find_body,
     is_body_name,
@@ -58,7 +58,7 @@ _LETTER_OF_PRAISE = re.compile(r"(?is)(gi[ấa]y khen|gk)\b(.*)")
 class HistoryFormat:
     """Builds the format of one province's lists, and reads the values that need to know the province."""
 
-    def __init__(self, setting: HistorySetting, mapping: ListMapping) -> None:
+    def __init__(self, setting: HistorySetting, mapping: SpreadsheetMapping) -> None:
         self._setting, self._mapping = setting, mapping
         self.units = UnitFinder(setting)
         names = (
@@ -73,18 +73,18 @@ class HistoryFormat:
         self._grants = GrantReader([*bare_names, *unit_names, *self._award_choices, *headings])
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
-        self._name_award = cache(self._join_award_and_givers)
+        self._name_award = cache(self._join_award_and_bodies)
         self._shorten_award = cache(self._drop_words_without_effect)
         self._read_kind = cache(office_phrases.read_subject_kind)
 
-    def build(self) -> ListFormat:
+    def build(self) -> SpreadsheetFormat:
         has_several_names = cache(office_phrases.has_several_names_or_remark)
 
         def has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
             is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
             return has_several_names(texts[NAME], is_person=is_person)
 
-        return ListFormat(
+        return SpreadsheetFormat(
             [*self._list_recipient_columns(), *self._list_fact_columns(), *self._list_decision_columns()],
             self._apply_cross_field_rules,
             is_unused=lambda *_: True,  # the layout has found no fact
@@ -96,7 +96,7 @@ class HistoryFormat:
             guess_more_columns=labels.guess_fact_columns,
             labels={
                 SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
-                labels.GIVER: Clues(read_label=self._read_giver_label, is_label_also_a_name=True),
+                labels.AWARDING_BODY: Clues(read_label=self._read_body_label, is_label_also_a_name=True),
             },
         )
 
@@ -294,7 +294,7 @@ class HistoryFormat:
             return NotUnderstood()
         if known := self._award_ids.get(canonicalize_award_name(text)):
             return Read(known)
-        name = text.partition(BODY_MARK)[0] if depends_on_giver(text) else text  # the reader judges the bodies
+        name = text.partition(BODY_MARK)[0] if depends_on_body(text) else text  # the reader judges the bodies
         return self._awards.read(text) if self._grants.is_grant(name) or not count_awards(name) else NotUnderstood()
 
     def _read_section_label(self, label: str) -> str:
@@ -311,10 +311,14 @@ class HistoryFormat:
                 return fix_all_caps(line)
         return ""
 
-    def _read_giver_label(self, label: str) -> str:
-        giver = labels.read_giver_label(label)
-        is_letterhead = giver == label and label.isupper() and self._awards.classify_giver(giver) is Giver.THIS_PROVINCE
-        return "" if is_letterhead or self.units.find_unit(giver) else giver
+    def _read_body_label(self, label: str) -> str:
+        awarding_body = labels.read_body_label(label)
+        is_letterhead = (
+            awarding_body == label
+            and label.isupper()
+            and self._awards.classify_body(awarding_body) is AwardingBody.THIS_PROVINCE
+        )
+        return "" if is_letterhead or self.units.find_unit(awarding_body) else awarding_body
 
     # --- rules that involve several fields ---
 
@@ -390,25 +394,25 @@ class HistoryFormat:
         texts["workplace"] = workplace if is_other_unit else place
         texts["unit"] = texts["unit"] or unit or place
 
-    def _join_award_and_givers(self, text: str, body: str, number: str, giver: str) -> str:
+    def _join_award_and_bodies(self, text: str, body: str, number: str, awarding_body: str) -> str:
         """Return an award's name with every body that the row names for it, if the body decides which award it is."""
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
         name = text if is_known or UNCLEAR_MARK in text or not self._grants.is_grant(text) else strip_lead_in(text)
-        if UNCLEAR_MARK in text or not depends_on_giver(name):
+        if UNCLEAR_MARK in text or not depends_on_body(name):
             return name
-        givers = [body or giver, history_phrases.read_decision_symbol(number)]
-        kinds = [self._awards.classify_giver(one) for one in givers]
-        if kinds[1] is Giver.UNNAMED or (kinds[0] is kinds[1]):
-            givers.pop()
-        joined = BODY_MARK.join((name, *filter(None, givers)))
+        awarding_bodies = [body or awarding_body, history_phrases.read_decision_symbol(number)]
+        kinds = [self._awards.classify_body(one) for one in awarding_bodies]
+        if kinds[1] is AwardingBody.UNNAMED or (kinds[0] is kinds[1]):
+            awarding_bodies.pop()
+        joined = BODY_MARK.join((name, *filter(None, awarding_bodies)))
         own = self._read_award(name)
         return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
 
     def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
-        written, giver = texts["award"], texts.pop(labels.GIVER, "")
+        written, awarding_body = texts["award"], texts.pop(labels.AWARDING_BODY, "")
         if not written:
             return
-        texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], giver)
+        texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], awarding_body)
         texts["kind"] = texts["kind"] or history_phrases.guess_commendation_kind(written)
         award_id = find_code("award", texts["award"])
         if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:

@@ -21,7 +21,7 @@ FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
 DECISION = NUMBER, DAY, BODY = "decision_number", "decided_on", "decided_by"
 NAME, YEAR = "name", "year"
 DETAILS = (YEAR, *DECISION, "kind", "scope")
-GIVER = "giver"
+AWARDING_BODY = "giver"
 """The body or level that a title or heading names. It decides whose award it is, and is not stored."""
 
 _LEVEL = re.compile(r"(?i)\b(?:c[ấa]p (?!khen|quy[ếe]t|c[ôo]ng|k[ýy])|c[ủu]a )(.+)")
@@ -71,7 +71,7 @@ def read_scope_label(label: str) -> str:
     return found[1] if found else ""
 
 
-def read_giver_label(label: str) -> str:
+def read_body_label(label: str) -> str:
     """Return the body or level that a label names without an award: “Khen thưởng cấp Bộ”, “II. Bộ Y tế”."""
     annex = re.search(r"(?is)\bk[èe]m theo quy[ếe]t [đd][ịi]nh\b.*?\bc[ủu]a ([^)\n]+)", label)
     if annex and not split_decision(label).number:  # the number is left blank
@@ -91,13 +91,13 @@ def read_giver_label(label: str) -> str:
     return level[1] if level and is_level else ""
 
 
-def read_giver_remark(remark: str) -> str:
+def read_body_remark(remark: str) -> str:
     """Return the body that a remark names, in words or by a decision's number."""
     decision = split_decision(remark)
     named = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
     if named and (is_body_name(named[0]) or (named[1] and named[1][0].isupper())):
         return trim(named[1] or named[2])
-    return (decision.number and decision.body) or read_decision_symbol(decision.number) or read_giver_label(remark)
+    return (decision.number and decision.body) or read_decision_symbol(decision.number) or read_body_label(remark)
 
 
 @lru_cache(1024)
@@ -113,9 +113,11 @@ def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str,
     award = find_award_name(" ".join(filter(None, names[first : None if is_award_column else first + 1])))
     if not is_award_column and first + 2 < len(names):
         award = find_award_name(" ".join(names[first:-1]))
-    givers = [giver for text in headings if (giver := read_giver_label(text))] if is_award_column else []
+    awarding_bodies = (
+        [awarding_body for text in headings if (awarding_body := read_body_label(text))] if is_award_column else []
+    )
     decisions = [decision for text in headings if (decision := read_decision_label(text))]
-    found = {YEAR: years[-1:], AWARD: [award], GIVER: givers[-1:], NUMBER: decisions[-1:]}
+    found = {YEAR: years[-1:], AWARD: [award], AWARDING_BODY: awarding_bodies[-1:], NUMBER: decisions[-1:]}
     return {name: last[0] for name, last in found.items() if last and last[0]}
 
 

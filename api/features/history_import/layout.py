@@ -10,7 +10,7 @@ from itertools import chain
 from api.features.history_import.doubts import GrantDoubts
 from api.features.history_import.labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, NAME, YEAR, read_headings
 from api.features.history_import.row_facts import RowFacts, Slot
-from suyton.adapters.spreadsheets.list_format import RowPart
+from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.grants import GrantReader
 from suyton.domain.text.readings import Reading

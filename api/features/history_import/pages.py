@@ -13,7 +13,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.features.history_import.check import CheckedHistory, CheckStep
 from api.features.history_import.columns import UNSTORED_FIELDS, HistoryFormat
-from api.features.history_import.review import HistoryList
+from api.features.history_import.review import HistorySpreadsheet
 from api.features.history_import.service import HISTORY_LIST
 from api.features.history_import.setting import load_history_setting
 from api.features.list_import.forms import read_previewed_hashes, read_row_filter, read_spreadsheet_and_mapping
@@ -26,7 +26,7 @@ from api.services.visibility import check_visible
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.writers import list_templates
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Role
@@ -50,8 +50,8 @@ def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "")
     _check_is_standing_officer(ctx)
     ctx.refusal = ctx.restore_form_draft()
     if again:
-        case = ctx.container.acts.history.get_visible_progress(ctx.visibility, again).case
-        years = ctx.container.acts.history.read_complete_years(case)
+        case = ctx.container.acts.history_imports.get_visible_progress(ctx.visibility, again).case
+        years = ctx.container.acts.history_imports.read_complete_years(case)
         ends = {"complete_from": str(years[0]), "complete_to": str(years[-1])} if years else {}
         form = Form(FormData({"act": ImportAct.START.value, EARLIER_IMPORT: again, **ends}))
         ctx.refusal = RedisplayedForm("", form, 200, papers=(replace(case.file, kind=HISTORY_LIST),))
@@ -64,41 +64,41 @@ def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "")
 @router.get(".xlsx")
 def download_history_template(ctx: SignedIn) -> Response:
     _check_is_standing_officer(ctx)
-    province = ctx.container.acts.history.get_importing_province(ctx.actor, ctx.now)
-    list_format = HistoryFormat(load_history_setting(ctx.import_context, province), ListMapping()).build()
-    columns = [column for column in list_format.columns if column.id not in UNSTORED_FIELDS]
+    province = ctx.container.acts.history_imports.get_importing_province(ctx.actor, ctx.now)
+    spreadsheet_format = HistoryFormat(load_history_setting(ctx.import_context, province), SpreadsheetMapping()).build()
+    columns = [column for column in spreadsheet_format.columns if column.id not in UNSTORED_FIELDS]
     titles = ctx.say("list.title"), ctx.say("list.choices")
     template = list_templates.build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())
     return build_file_response(template, XLSX_MEDIA_TYPE, "khen-thuong-truoc-day.xlsx")
 
 
-def _prepare_list(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> HistoryList:
+def _prepare_spreadsheet(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> HistorySpreadsheet:
     source, mapping = read_spreadsheet_and_mapping(form, papers, HISTORY_LIST)
     if not source.is_given:
         raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{HISTORY_LIST}")
     ends = (form.parse_whole_number(end) if form.get_text(end) else None for end in ("complete_from", "complete_to"))
-    return HistoryList(ctx.import_context, source, mapping, *ends)
+    return HistorySpreadsheet(ctx.import_context, source, mapping, *ends)
 
 
 def _find_earlier_import(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> HistoryImport | None:
     """Find the import whose file the form reads again, unless the user has chosen another file since."""
     if not (import_id := form.get_text(EARLIER_IMPORT)):
         return None
-    case = ctx.container.acts.history.get_visible_progress(ctx.visibility, import_id).case
+    case = ctx.container.acts.history_imports.get_visible_progress(ctx.visibility, import_id).case
     return case if any(paper.sha256 == case.file.sha256 for paper in papers) else None
 
 
 def _wait_for_check(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> CheckedHistory | CheckStep:
     """Check the form's list; return the step that a long one is at if that takes a while."""
     listed, rows, earlier = (
-        _prepare_list(ctx, form, papers),
+        _prepare_spreadsheet(ctx, form, papers),
         read_row_filter(form),
         _find_earlier_import(ctx, form, papers),
     )
     if not read_spreadsheet_and_mapping(form, papers, HISTORY_LIST)[0].file:  # pasted cells are few
         return listed.check(rows)
     key = hash_user_input(listed.input_hash, rows, earlier and earlier.id, ctx.language)
-    return ctx.container.running_checks.wait_for_check(ctx.actor.account_id, key, partial(listed.check, rows, earlier))
+    return ctx.container.import_checks.wait_for_check(ctx.actor.account_id, key, partial(listed.check, rows, earlier))
 
 
 def _render_upload_page(ctx: PageContext, checked: CheckedHistory | CheckStep | None) -> Response:
@@ -114,7 +114,7 @@ def _render_upload_page(ctx: PageContext, checked: CheckedHistory | CheckStep | 
         source=source,
         mapping=mapping,
         preview=checked and checked.preview,
-        wanted_rows=read_row_filter(form),
+        row_filter=read_row_filter(form),
         earlier=_find_earlier_import(ctx, form, papers),
         arrange=arrange_preview,
         imports=ctx.container.database.history_imports.list_imports(ctx.province_id),
@@ -137,7 +137,7 @@ async def import_history(ctx: SignedIn) -> Response:
             if isinstance(checked, CheckStep):  # the page reloads without the form
                 await run_in_threadpool(save_form_draft, ctx, form)
             raise ConfirmationNeeded
-        listed = await run_in_threadpool(_prepare_list, ctx, form, papers)
+        listed = await run_in_threadpool(_prepare_spreadsheet, ctx, form, papers)
         if receipt := await listed.find_start_receipt(form.idempotency_key):
             return receipt
         checked = await run_in_threadpool(listed.check, read_row_filter(form))
@@ -161,7 +161,7 @@ async def import_history(ctx: SignedIn) -> Response:
 @router.get("/{import_id}")
 def show_history_import(import_id: str, ctx: SignedIn, page: Annotated[int, Query(ge=1, le=10_000)] = 1) -> Response:
     """Show an import's progress, reloading until it ends, and then the records to review."""
-    progress = ctx.container.acts.history.get_visible_progress(ctx.visibility, import_id)
+    progress = ctx.container.acts.history_imports.get_visible_progress(ctx.visibility, import_id)
     case, imports = progress.case, ctx.container.database.history_imports
     offset = (page - 1) * RECORDS_PER_PAGE
     records = [] if progress.is_running else imports.list_records_to_review(case, offset, RECORDS_PER_PAGE + 1)
@@ -175,7 +175,7 @@ def show_history_import(import_id: str, ctx: SignedIn, page: Annotated[int, Quer
         may_undo=ImportAct.UNDO in PROCEDURE.open_acts(case.stage, ctx.actor, case.scopes, ctx.now),
         may_import=ctx.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, ctx.now),
         is_paused=is_paused,
-        entries=ctx.container.records.list_chain_entries(case.chain),
+        entries=ctx.container.case_queries.list_chain_entries(case.chain),
         refresh=REFRESH_SECONDS if progress.is_running and not is_paused else 0,
     )
 
@@ -183,6 +183,6 @@ def show_history_import(import_id: str, ctx: SignedIn, page: Annotated[int, Quer
 @router.post("/{import_id}/undo")
 @form_route(show_history_import, "/history-imports/{import_id}")
 async def undo_history_import(import_id: str, ctx: SignedIn, form: Form) -> Receipt:
-    return await ctx.container.acts.history.undo_import(
+    return await ctx.container.acts.history_imports.undo_import(
         ctx.actor, import_id, form.idempotency_key, form.get_text("reason")
     )

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 
 from api.services.skipped_rows import Translator
-from suyton.adapters.spreadsheets.list_format import ListEntry, Question
+from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
 from suyton.domain.names import canonicalize_name
 from suyton.domain.record.identity import do_births_agree
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
@@ -20,12 +20,12 @@ _VARIANTS_SHOWN = 4
 Variant = tuple[str, ...]
 
 
-def ask_about_namesakes(ctx: Translator, entries: Sequence[ListEntry], answers: Mapping[str, str]) -> None:
+def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
     """Add a question to the entries that would become one recipient though they differ, and apply its answer.
 
     The question is open if they contradict each other. Otherwise it has the guess that they are one person.
     """
-    groups: defaultdict[Hashable, list[ListEntry]] = defaultdict(list)
+    groups: defaultdict[Hashable, list[SpreadsheetEntry]] = defaultdict(list)
     for entry in entries:
         values = entry.values
         is_person = values["subject_kind"] in NON_UNIT_SUBJECT_KINDS
@@ -37,19 +37,19 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[ListEntry], answers: 
                 _ask_about_group(ctx, group, answers)
 
 
-def _split_by_identifiers(entries: list[ListEntry]) -> list[list[ListEntry]]:
+def _split_by_identifiers(entries: list[SpreadsheetEntry]) -> list[list[SpreadsheetEntry]]:
     """Split namesakes whose births or staff numbers tell them apart."""
     births = {convert_to_stored_birth(entry.values["birth"]) for entry in entries}
     numbers = {entry.values["staff_number"] for entry in entries} - {""}
     if len(numbers) < 2 and all(do_births_agree(birth, max(births, key=len)) for birth in births):
         return [entries]
-    groups: defaultdict[Hashable, list[ListEntry]] = defaultdict(list)
+    groups: defaultdict[Hashable, list[SpreadsheetEntry]] = defaultdict(list)
     for entry in entries:
         groups[entry.values["birth"], entry.values["staff_number"]].append(entry)
     return list(groups.values())
 
 
-def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[str, str]) -> None:
+def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
     has_identifier = any(all(entry.values[name] for entry in group) for name in _IDENTIFIERS)
     fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
     differing = [name for name in fields if len(_collect_values(group, name, counts_empty=not has_identifier)) > 1]
@@ -57,7 +57,7 @@ def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[s
         return
     # A typed name may have removed what told the rows apart.
     is_retyped = not has_identifier and len({entry.retyped_cell for entry in group}) > 1
-    by_variant: defaultdict[Variant, list[ListEntry]] = defaultdict(list)
+    by_variant: defaultdict[Variant, list[SpreadsheetEntry]] = defaultdict(list)
     for entry in group:
         shown = [_describe_value(ctx, name, entry.values[name]) for name in differing]
         shown += [entry.retyped_cell or entry.values["name"]] if is_retyped else []
@@ -86,7 +86,7 @@ def _ask_about_group(ctx: Translator, group: list[ListEntry], answers: Mapping[s
                 entry.values["workplace"] = " ".join(filter(None, (mark, entry.values["workplace"])))
 
 
-def _collect_values(group: Sequence[ListEntry], name: str, *, counts_empty: bool = False) -> set[str]:
+def _collect_values(group: Sequence[SpreadsheetEntry], name: str, *, counts_empty: bool = False) -> set[str]:
     """Collect a field's values. A missing one may count, since it could have told namesakes apart."""
     values = {entry.values[name].casefold() for entry in group}
     return values if counts_empty and name != "honorific" else values - {""}
@@ -96,7 +96,7 @@ def _describe_value(ctx: Translator, name: str, value: str) -> str:
     return ctx.say(f"honorific.{value}") if name == "honorific" and value else value
 
 
-def _contradict_each_other(group: Sequence[ListEntry], differing: Sequence[str]) -> bool:
+def _contradict_each_other(group: Sequence[SpreadsheetEntry], differing: Sequence[str]) -> bool:
     """Return whether rows differ in a detail that a person keeps, or have two posts in one year."""
     if any(len(_collect_values(group, name)) > 1 for name in ("honorific", "other_detail")):
         return True

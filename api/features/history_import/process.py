@@ -13,7 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import BinaryIO, cast
 
-from api.features.history_import.check import CheckedHistory, CheckStep, HistoryCheck, check_history_list
+from api.features.history_import.check import CheckedHistory, CheckStep, HistoryCheck, check_history_spreadsheet
 from suyton.adapters.features.history_import.store import SqlHistoryImports
 from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import CheckerBusy
@@ -27,7 +27,7 @@ _turn, _places = threading.Lock(), threading.BoundedSemaphore(1 + MAX_WAITING)
 def check_in_own_process(
     check: HistoryCheck, worksheets: bytes, database_url: str, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
-    """Run `check_history_list`. Raises CheckerBusy if too many lists wait, or the process ends without a result."""
+    """Run `check_history_spreadsheet`. Raises CheckerBusy if too many lists wait, or the process ends without a result."""
     if not _places.acquire(blocking=False):
         raise CheckerBusy()
     command, root = [sys.executable, "-m", __name__], Path(__file__).parents[3]
@@ -50,7 +50,7 @@ def main() -> None:
     gc.disable()  # the process is short-lived
     check, worksheets, database_url = pickle.load(sys.stdin.buffer)  # noqa: S301 (from the API's process)
     imports = SqlHistoryImports(Transactions(make_engine(database_url, connections=1)))
-    _send(check_history_list(check, worksheets, imports, _send))
+    _send(check_history_spreadsheet(check, worksheets, imports, _send))
 
 
 def _send(message: CheckStep | CheckedHistory) -> None:

@@ -6,16 +6,16 @@ from api.features.history_import.check import (
     CheckedHistory,
     CheckStep,
     HistoryCheck,
-    check_history_list,
-    describe_unusable_list,
+    check_history_spreadsheet,
+    describe_unusable_spreadsheet,
 )
 from api.features.history_import.process import check_in_own_process
 from api.features.history_import.setting import load_history_setting
 from api.features.list_import.context import ImportContext
 from api.features.list_import.list_preview import RowFilter
-from api.features.list_import.list_review import ListSource
+from api.features.list_import.list_review import SpreadsheetSource
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.mapping import SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.read_process import is_output_longer_than
 from suyton.adapters.spreadsheets.workbook import read_encoded_worksheets
 from suyton.adapters.threads import run_in_threadpool
@@ -28,25 +28,25 @@ MAX_BYTES_CHECKED_HERE = 500_000
 """About 1,000 rows, which take less time to check than another process takes to start."""
 
 
-class HistoryList:
+class HistorySpreadsheet:
     """One list of earlier awards that the standing body is about to import. Raises NotAuthorised or FactInvalid."""
 
     def __init__(
         self,
         ctx: ImportContext,
-        source: ListSource,
-        mapping: ListMapping,
+        source: SpreadsheetSource,
+        mapping: SpreadsheetMapping,
         complete_from: int | None = None,
         complete_to: int | None = None,
     ) -> None:
         self._ctx, self._source, self._mapping = ctx, source, mapping
-        self._province = ctx.acts.history.get_importing_province(ctx.actor, ctx.now)
+        self._province = ctx.acts.history_imports.get_importing_province(ctx.actor, ctx.now)
         self._complete_years = list_complete_years(complete_from, complete_to, ctx.today)
         self.input_hash = hash_user_input(source.content_hash, mapping, complete_from, complete_to)
 
     def check(
         self,
-        wanted_rows: RowFilter | None = None,
+        row_filter: RowFilter | None = None,
         compare_with: HistoryImport | None = None,
         begin_step: Callable[[CheckStep], object] = lambda _: None,
     ) -> CheckedHistory:
@@ -55,7 +55,9 @@ class HistoryList:
         A spreadsheet that is imported already is compared with that import, unless ``compare_with`` names another.
         """
         ctx, database = self._ctx, self._ctx.database
-        imported = ctx.acts.history.find_import_of(self._province.id, self._source.pasted or self._source.file or "")
+        imported = ctx.acts.history_imports.find_import_of(
+            self._province.id, self._source.pasted or self._source.file or ""
+        )
         earlier = compare_with or imported
         saved = database.list_mappings.map_history_corrections(
             self._province.id, compare_with.id if compare_with else ""
@@ -65,23 +67,23 @@ class HistoryList:
             self._mapping,
             {owner_id: SavedMapping(*corrections) for owner_id, corrections in saved.items()},
             self._complete_years,
-            wanted_rows or RowFilter(),
-            ctx.acts.history.read_stored_batches(earlier) if earlier else None,
+            row_filter or RowFilter(),
+            ctx.acts.history_imports.read_stored_batches(earlier) if earlier else None,
             is_imported=imported is not None and imported == earlier,
         )
         try:
             with self._source.open(ctx) as content:
                 worksheets = read_encoded_worksheets(content, is_long=True)
         except FileUnusable as error:
-            return describe_unusable_list(check, error)
+            return describe_unusable_spreadsheet(check, error)
         if is_output_longer_than(worksheets, MAX_BYTES_CHECKED_HERE):
             url = database.engine.url.render_as_string(hide_password=False)
             return check_in_own_process(check, worksheets, url, begin_step)
-        return check_history_list(check, worksheets, database.history_imports, begin_step)
+        return check_history_spreadsheet(check, worksheets, database.history_imports, begin_step)
 
     async def find_start_receipt(self, key: str) -> Receipt | None:
         """Find the receipt of this import if it is sent again, which spares reading the spreadsheet."""
-        return await self._ctx.acts.history.find_start_receipt(self._ctx.actor, key, self.input_hash)
+        return await self._ctx.acts.history_imports.find_start_receipt(self._ctx.actor, key, self.input_hash)
 
     async def start_import(self, checked: CheckedHistory, key: str, confirms: Collection[str] | None = None) -> Receipt:
         """Start the checked import, even one that adds nothing, and save its corrections for the unit's next list.
@@ -96,7 +98,7 @@ class HistoryList:
         if confirms is not None and set(confirms) != set(preview.confirms):
             raise ListChanged()
         source = self._source.pasted or self._source.file or ""
-        receipt = await ctx.acts.history.start_import(ctx.actor, key, self.input_hash, source, checked.batches)
+        receipt = await ctx.acts.history_imports.start_import(ctx.actor, key, self.input_hash, source, checked.batches)
         if (corrections := checked.corrections) != SavedMapping():
             save, import_id = ctx.database.list_mappings.save_history_corrections, receipt.chain.partition(":")[2]
             await run_in_threadpool(save, import_id, checked.owner_id, corrections.columns, corrections.answers)

@@ -6,7 +6,7 @@ from typing import Annotated
 from fastapi import APIRouter, Query
 from starlette.concurrency import run_in_threadpool
 
-from api.features.history_import.review import HistoryList
+from api.features.history_import.review import HistorySpreadsheet
 from api.features.history_import.schemas import (
     HistoryImportStatus,
     HistoryListBody,
@@ -14,7 +14,7 @@ from api.features.history_import.schemas import (
     ImportedAwardCounts,
 )
 from api.features.list_import.list_preview import ListPreview, RowFilter
-from api.features.list_import.list_review import ListSource
+from api.features.list_import.list_review import SpreadsheetSource
 from api.features.list_import.routes import PREVIEW_EXAMPLE, Importer
 from api.routes.paging import Cursor, OptionalPage, cut_page
 from api.routes.query_params import YearOrDefault
@@ -46,11 +46,11 @@ _CHAIN = f"history_import:{_STATUS.id}"
 RECORDS_PER_PAGE = 200
 
 
-def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, HistoryImport | None]:
+def _prepare_spreadsheet(ctx: Importer, body: HistoryListBody) -> tuple[HistorySpreadsheet, HistoryImport | None]:
     """Return the spreadsheet, and the import whose file it is."""
-    earlier = ctx.acts.history.get_visible_progress(ctx.visibility, body.again).case if body.again else None
-    source = ListSource(earlier.file) if earlier else body.source
-    return HistoryList(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier
+    earlier = ctx.acts.history_imports.get_visible_progress(ctx.visibility, body.again).case if body.again else None
+    source = SpreadsheetSource(earlier.file) if earlier else body.source
+    return HistorySpreadsheet(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier
 
 
 @router.post(
@@ -60,7 +60,7 @@ def _prepare_list(ctx: Importer, body: HistoryListBody) -> tuple[HistoryList, Hi
 )
 def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
     """Show how the spreadsheet is read, with a page of its rows, and count what it would add. This changes nothing."""
-    listed, earlier = _prepare_list(ctx, body)
+    listed, earlier = _prepare_spreadsheet(ctx, body)
     return listed.check(RowFilter(body.show, body.find, body.page), earlier).preview
 
 
@@ -80,7 +80,7 @@ def preview_history_import(body: HistoryListBody, ctx: Importer) -> ListPreview:
 )
 async def import_history(body: HistoryListBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
     """Start to import up to 110,000 rows, as the standing body. Poll the import until `is_finished` is true."""
-    listed, _ = await run_in_threadpool(_prepare_list, ctx, body)
+    listed, _ = await run_in_threadpool(_prepare_spreadsheet, ctx, body)
     if receipt := await listed.find_start_receipt(key):
         return receipt
     return await listed.start_import(await run_in_threadpool(listed.check), key, body.confirms)
@@ -99,7 +99,7 @@ def list_history_imports(ctx: Importer, page: OptionalPage) -> Listed[HistoryImp
 )
 def get_history_import(import_id: str, ctx: Importer) -> HistoryImportStatus:
     """Get the progress of an import, or of its undo."""
-    return HistoryImportStatus.from_progress(ctx.acts.history.get_visible_progress(ctx.visibility, import_id))
+    return HistoryImportStatus.from_progress(ctx.acts.history_imports.get_visible_progress(ctx.visibility, import_id))
 
 
 @router.get(
@@ -119,7 +119,7 @@ def list_imported_records_to_review(
     ] = None,
 ) -> Listed[RecordToReview]:
     """List the records that were kept apart from a possible namesake or have no unit."""
-    case = ctx.acts.history.get_visible_progress(ctx.visibility, import_id).case
+    case = ctx.acts.history_imports.get_visible_progress(ctx.visibility, import_id).case
     size = min(page_size or RECORDS_PER_PAGE, RECORDS_PER_PAGE)
     if cursor and not re.fullmatch("[0-9]{1,9}", cursor):
         raise errors.CursorInvalid()
@@ -143,7 +143,7 @@ def list_imported_records_to_review(
 )
 async def undo_history_import(import_id: str, body: HistoryUndoBody, ctx: Importer, key: IdempotencyKey) -> Receipt:
     """Start to strike the import's facts, reopen its years, and delete its records unless they were used since."""
-    return await ctx.acts.history.undo_import(ctx.actor, import_id, key, body.reason)
+    return await ctx.acts.history_imports.undo_import(ctx.actor, import_id, key, body.reason)
 
 
 @router.get(

@@ -8,23 +8,23 @@ from functools import lru_cache
 
 from api.features.history_import.labels import (
     AWARD,
+    AWARDING_BODY,
     BODY,
     DAY,
     DECISION,
     DETAILS,
     FACTS,
-    GIVER,
     INITIATIVE,
     NUMBER,
     RATING,
     YEAR,
-    read_giver_remark,
+    read_body_remark,
     read_headings,
 )
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
-from suyton.adapters.spreadsheets.list_format import RowPart
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
+from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.grants import has_reservation
 from suyton.domain.features.history_import.phrases import (
@@ -38,7 +38,7 @@ from suyton.domain.features.history_import.phrases import (
     split_into_decisions,
     take_years,
 )
-from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_giver, find_award_name, is_body_name
+from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_body, find_award_name, is_body_name
 from suyton.domain.text.office_phrases import normalize_award_phrase
 from suyton.domain.text.phrases import find_all, match_start, trim
 from suyton.domain.text.readings import NotUnderstood, Reading, get_value
@@ -125,7 +125,7 @@ class RowFacts:
                 described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
                 found = self._add_detail(name, columns, described, found) if columns else found
         parts = [self._complete(slot, part) for slot, part in found]
-        self._mark_periods_with_one_decision(parts)
+        self._guess_one_award_per_decided_period(parts)
         parts = self._apply_remarks(_attach_initiatives(parts))
         self._row.left_out = tuple(self._left_out)
         if not parts and self._left_out:
@@ -323,9 +323,9 @@ class RowFacts:
         if AWARD in texts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))
-            is_open = depends_on_giver(texts[AWARD]) and not texts.get(BODY)
-            remarked = self._find_giver_in_remarks() if is_open else ""
-            texts[GIVER] = remarked or context.get(GIVER, "")
+            is_open = depends_on_body(texts[AWARD]) and not texts.get(BODY)
+            remarked = self._find_body_in_remarks() if is_open else ""
+            texts[AWARDING_BODY] = remarked or context.get(AWARDING_BODY, "")
             part.guessed |= {AWARD} if remarked else set()
         elif INITIATIVE in texts:
             texts.setdefault("scope", context.get("scope", ""))
@@ -340,7 +340,7 @@ class RowFacts:
         part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
         return part
 
-    def _find_giver_in_remarks(self) -> str:
+    def _find_body_in_remarks(self) -> str:
         headings = {
             c: " ".join(self._table.header.texts.get(c, ())) for c in self._texts if c not in self._table.columns
         }
@@ -349,7 +349,7 @@ class RowFacts:
             for c, text in headings.items()
             if not text or find_all("ghi chú", normalize_heading_text(text))
         )
-        return next(filter(None, map(read_giver_remark, remarks)), "")
+        return next(filter(None, map(read_body_remark, remarks)), "")
 
     def _inherit_decision(self, part: RowPart, label: str) -> None:
         decision, own = split_decision(label), part.texts
@@ -357,7 +357,7 @@ class RowFacts:
             body = split_decision(re.sub(r"(?is)\)(?! ?(của|do) ).*", "", label)).body
             own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or body}
 
-    def _mark_periods_with_one_decision(self, parts: Sequence[RowPart]) -> None:
+    def _guess_one_award_per_decided_period(self, parts: Sequence[RowPart]) -> None:
         decided = [part.texts for part in parts if part.texts[AWARD] and (part.texts[NUMBER] or part.texts[DAY])]
         awards = Counter((texts[AWARD], texts[YEAR]) for texts in decided)
         for texts in decided:
@@ -410,7 +410,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
         return "" if TICK.fullmatch(rest) or (has_details and not rest) else rest or piece
     if not rest or TICK.fullmatch(rest):
         return heading
-    if depends_on_giver(heading) and (
+    if depends_on_body(heading) and (
         is_body_name(rest) or match_start("cơ sở|toàn quốc", normalize_heading_text(rest))
     ):
         return heading + BODY_MARK + rest

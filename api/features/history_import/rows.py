@@ -7,8 +7,8 @@ from functools import cache
 
 from api.features.history_import.setting import HistorySetting, UnitFinder
 from api.features.list_import.import_steps import find_long_or_unprintable_cells
-from suyton.adapters.spreadsheets.list_format import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetEntry
 from suyton.domain.errors import FactInvalid
 from suyton.domain.features.history_import.phrases import is_day_before_period, names_disciplinary_measure
 from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
@@ -30,7 +30,7 @@ class HistoryRowReader:
         for award in setting.awards:
             self._recipients[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
 
-    def read_row(self, entry: ListEntry) -> HistoryRow | None:
+    def read_row(self, entry: SpreadsheetEntry) -> HistoryRow | None:
         """Return the entry's row, or None if it has errors."""
         values, day = entry.values, convert_to_day(entry.values["decided_on"])
         faults = [*self._find_cell_errors(entry, day), *entry.faults, *find_long_or_unprintable_cells(entry)]
@@ -47,7 +47,7 @@ class HistoryRowReader:
             return None
         return HistoryRow(identity, facts, is_unit)
 
-    def _identify(self, entry: ListEntry) -> tuple[SubjectIdentity, bool]:
+    def _identify(self, entry: SpreadsheetEntry) -> tuple[SubjectIdentity, bool]:
         """Return whom an entry names, and whether that is a unit itself."""
         values = entry.values
         kind, unit_id = SubjectKind(values["subject_kind"]), values["unit"] or self._setting.province.id
@@ -57,7 +57,7 @@ class HistoryRowReader:
         birth = convert_to_stored_birth(values["birth"])
         return SubjectIdentity(unit_id, kind, values["name"], workplace, birth, values["staff_number"]), False
 
-    def _find_cell_errors(self, entry: ListEntry, day: date | None) -> Iterator[CellError]:
+    def _find_cell_errors(self, entry: SpreadsheetEntry, day: date | None) -> Iterator[CellError]:
         values = entry.values
         needed = ["name", "subject_kind", "year", *(["scope"] if values["initiative"] else [])]
         missing = [name for name in needed if not (values[name] or entry.faults)]
@@ -73,7 +73,7 @@ class HistoryRowReader:
             sentence = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
             yield entry.build_cell_error("award", sentence, name=values["name"])
 
-    def _build_facts(self, entry: ListEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
+    def _build_facts(self, entry: SpreadsheetEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
         values = entry.values
         number, body, award = values["decision_number"], values["decided_by"], values["award"]
         initiative_ids: tuple[str, ...] = ()

@@ -6,12 +6,12 @@ from typing import Self
 from pydantic import Field
 
 from api.features.list_import.list_preview import RowState
-from api.features.list_import.schemas import ListSourceBody
+from api.features.list_import.schemas import SpreadsheetSourceBody
 from api.schemas.fields import Line, RequestBody, Text, Year, build_example_config
 from suyton.domain.features.history_import.model import HistoryProgress, ImportStage
 
 
-class HistoryListBody(ListSourceBody):
+class HistoryListBody(SpreadsheetSourceBody):
     """A list of earlier awards, ratings and initiatives, as a stored `file` or as `pasted` cells."""
 
     model_config = build_example_config(

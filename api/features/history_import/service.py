@@ -36,7 +36,7 @@ class HistoryImportActs:
 
     def get_importing_province(self, actor: Actor, at: datetime) -> Province:
         """Return the province for whose standing body the actor works, or raise NotAuthorised."""
-        for province in self.database.records.list_provinces():
+        for province in self.database.case_queries.list_provinces():
             if not province.merged_into and actor.holds(Role.STANDING_OFFICER, province.standing_body_id, at):
                 return province
         raise NotAuthorised(act=ImportAct.START.value, roles=Role.STANDING_OFFICER.value)
@@ -88,7 +88,7 @@ class HistoryImportActs:
         _, act_key, now = get_actor_key_and_time(actor, key)
 
         def record_undo() -> Receipt:
-            self.get_visible_progress(compute_visibility(self.database.records, actor, now), import_id)
+            self.get_visible_progress(compute_visibility(self.database.case_queries, actor, now), import_id)
             return self.database.history_imports.start_undo(import_id, reason, actor, act_key, now)
 
         receipt = await run_in_threadpool(record_undo)

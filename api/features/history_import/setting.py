@@ -40,7 +40,9 @@ class HistorySetting(Localized):
 def load_history_setting(ctx: ImportContext, province: Province) -> HistorySetting:
     names, provinces = ctx.name_lookup, ctx.name_lookup.provinces_by_id
     own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
-    unit_ids = sorted(ctx.database.records.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one))
+    unit_ids = sorted(
+        ctx.database.case_queries.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one)
+    )
     histories = {one: names.unit_histories.by_id[one] for one in unit_ids}
     return HistorySetting(
         province,

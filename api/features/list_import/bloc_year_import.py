@@ -6,29 +6,29 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ListOutcome,
-    ListStep,
+    ImportOutcome,
+    ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
 )
 from api.features.list_import.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.list_format import ListEntry
+from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetEntry
 from suyton.domain.errors import DomainError
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.blocs import BlocYearStage, set_bloc_leaders_and_members
 from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import BlocYear, UnitHistories
 
-MemberRows = Mapping[str, ListEntry]
+MemberRows = Mapping[str, SpreadsheetEntry]
 """The rows of one bloc, by unit id."""
 
 
 def plan_bloc_membership_changes(
-    ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ListOutcome
+    ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ImportOutcome
 ) -> None:
     """Add a step or an error for each bloc that changes. ``units`` includes the spreadsheet's new ones."""
-    year = find_year_to_plan(ctx.database.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
+    year = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     stored = {one.bloc_id: one for one in ctx.database.units.list_bloc_years() if one.year == year}
     changed: list[tuple[BlocYear, list[str]]] = []
     for bloc_id, rows in blocs.items():
@@ -81,13 +81,13 @@ def _validate_bloc_membership(
     ctx: ImportContext, bloc_year: BlocYear, units: UnitHistories, units_in_other_blocs: list[str]
 ) -> None:
     """Dry-run setting a bloc's leaders and members for a year, and raise any refusal."""
-    has_round = ctx.database.records.find_rounds_by_id([build_round_id(bloc_year.bloc_id, bloc_year.year)])
+    has_round = ctx.database.case_queries.find_rounds_by_id([build_round_id(bloc_year.bloc_id, bloc_year.year)])
     stage = BlocYearStage.BEGUN if has_round else BlocYearStage.PLANNED
     where = build_role_scopes(ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id)
     set_bloc_leaders_and_members(bloc_year, units, stage, where, build_dry_run_act(ctx), units_in_other_blocs)
 
 
-def _build_bloc_membership_step(ctx: ImportContext, year: BlocYear, rows: MemberRows, leaving: list[str]) -> ListStep:
+def _build_bloc_membership_step(ctx: ImportContext, year: BlocYear, rows: MemberRows, leaving: list[str]) -> ImportStep:
     name = next(iter(rows.values())).values["bloc"]
     if leaving:
         units = "; ".join(map(ctx.name_lookup.get_unit_name, leaving))
@@ -100,4 +100,4 @@ def _build_bloc_membership_step(ctx: ImportContext, year: BlocYear, rows: Member
         leaders=(year.leader_unit_id, year.deputy_unit_id),
         members=year.member_unit_ids,
     )
-    return ListStep("bloc_year", (name,), act)
+    return ImportStep("bloc_year", (name,), act)

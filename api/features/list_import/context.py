@@ -30,7 +30,7 @@ class ImportContext(Localized):
     rulebooks: Rulebooks
     wording: Wording
     acts: Acts
-    many_acts: BulkActRunner
+    bulk_acts: BulkActRunner
     file_access: FileAccess
     check_name: Callable[[str], None]
     """Raises SignUnprintable or NameHasLineBreak for a name that papers cannot print."""
@@ -41,16 +41,16 @@ class ImportContext(Localized):
 
     @cached_property
     def name_lookup(self) -> DisplayNames:
-        return DisplayNames(self.database.records, self.database.accounts, self.today)
+        return DisplayNames(self.database.case_queries, self.database.accounts, self.today)
 
     @cached_property
     def visibility(self) -> Visibility:
-        return compute_visibility(self.database.records, self.actor, self.now)
+        return compute_visibility(self.database.case_queries, self.actor, self.now)
 
     @cached_property
     def province_id(self) -> str:
         """The province whose rules apply to the user."""
-        return get_user_province_id(self.database.records, self.actor, self.now)
+        return get_user_province_id(self.database.case_queries, self.actor, self.now)
 
     @cached_property
     def open_award_years(self) -> tuple[int, ...]:

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Sequence
 from itertools import groupby
 
 from api.features.list_import.list_preview import RowFilter, RowState
-from api.features.list_import.list_review import ListReview, ListSource
+from api.features.list_import.list_review import SpreadsheetReview, SpreadsheetSource
 from api.pages.base.forms import PASTED_TABLE_FIELD, Form, FormError, parse_count_or_none
-from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
 from suyton.domain.documents import DocumentReference
 
 MAX_RANGE_ROWS = 100_000
@@ -18,15 +18,15 @@ MAX_RANGE_ROWS = 100_000
 
 def read_spreadsheet_and_mapping(
     form: Form, papers: Sequence[DocumentReference], paper_kind: str
-) -> tuple[ListSource, ListMapping]:
+) -> tuple[SpreadsheetSource, SpreadsheetMapping]:
     """Read the spreadsheet and its column mapping; a new upload wins over pasted cells, these over a kept file."""
     is_uploaded = any(kind == paper_kind for kind, _ in form.uploads_with_paper_kind)
     pasted = "" if is_uploaded else "".join(form.get_all_values(PASTED_TABLE_FIELD)).lstrip("\r\n").rstrip()
     if pasted:
         form.stored[:] = [one for one in form.stored if one.kind != paper_kind]
-    source = ListSource(next((one for one in papers if one.kind == paper_kind and not pasted), None), pasted)
-    is_same_list = form.get_text("source") == source.content_hash
-    numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_list else ()))
+    source = SpreadsheetSource(next((one for one in papers if one.kind == paper_kind and not pasted), None), pasted)
+    is_same_spreadsheet = form.get_text("source") == source.content_hash
+    numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_spreadsheet else ()))
     tables = (_read_sheet_layout_corrections(form, number) for number in dict.fromkeys(numbers))
     answers: dict[str, dict[str, str]] = {}
     for question, answer in zip(form.get_all_values("question"), form.get_all_values("answer"), strict=False):
@@ -35,7 +35,7 @@ def read_spreadsheet_and_mapping(
             answers.setdefault(name, {})[text] = answer.strip()
     changed = tuple(table for table in tables if table != TableMapping(table.table))
     is_unticked = form.get_text("fix_capitals.guess") and not form.get_text("fix_capitals")
-    return source, ListMapping(changed, answers, fix_capitals=not is_unticked)
+    return source, SpreadsheetMapping(changed, answers, fix_capitals=not is_unticked)
 
 
 def read_row_filter(form: Form) -> RowFilter:
@@ -47,7 +47,7 @@ def read_previewed_hashes(form: Form) -> set[str]:
     return set(form.get_all_values("confirms")) - {"preview"}  # which marks even an empty preview
 
 
-async def check_preview_unchanged(form: Form, review: ListReview) -> None:
+async def check_preview_unchanged(form: Form, review: SpreadsheetReview) -> None:
     """Raise FormError if the form confirms a preview that showed another result."""
     is_confirmed = form.is_review_confirmation and not form.asks_for_review
     if is_confirmed and await review.differs_from_preview(form.idempotency_key, read_previewed_hashes(form)):

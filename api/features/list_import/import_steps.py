@@ -11,8 +11,8 @@ from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_place, join_first_names_and_count_rest
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
-from suyton.adapters.spreadsheets.list_format import ListEntry, Question
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
 from suyton.domain import person
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR
@@ -40,7 +40,7 @@ _KEY_SUFFIX_LENGTH = 16
 
 
 @dataclass(frozen=True)
-class ListStep:
+class ImportStep:
     """One act of an import."""
 
     kind: str
@@ -70,7 +70,7 @@ class ListStep:
 def count_done_steps(ctx: ImportContext, key: str) -> int:
     """Count the steps that were run under an import's idempotency key."""
     prefix = build_update_id(ctx.actor.account_id, f"{key}.")
-    keys = ctx.database.records.list_idempotency_keys(ctx.actor.account_id, prefix)
+    keys = ctx.database.case_queries.list_idempotency_keys(ctx.actor.account_id, prefix)
     return len({one[: len(prefix) + _KEY_SUFFIX_LENGTH] for one in keys})  # a step may extend its key
 
 
@@ -89,10 +89,10 @@ class AmbiguousName:
 
 
 @dataclass
-class ListOutcome:
+class ImportOutcome:
     """The complete plan of an import."""
 
-    steps: list[ListStep] = field(default_factory=list)
+    steps: list[ImportStep] = field(default_factory=list)
     known: list[tuple[int, int]] = field(default_factory=list)
     """The origins of the entries that change nothing."""
     questions: dict[tuple[int, int], Question] = field(default_factory=dict)
@@ -150,14 +150,16 @@ def build_dry_run_act(ctx: ImportContext) -> Act:
     return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
 
 
-def convert_refusal_to_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError) -> CellError:
+def convert_refusal_to_cell_error(
+    ctx: ImportContext, row: SpreadsheetEntry, column: str, refusal: DomainError
+) -> CellError:
     """Place a refusal at the cell that it concerns, or else in ``column``."""
     column = next((name for name in refusal.concerns if name in row.places), column)
     facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
     return row.build_cell_error(column, f"error.{refusal.code}", **facts)
 
 
-def find_long_or_unprintable_cells(row: ListEntry) -> Iterator[CellError]:
+def find_long_or_unprintable_cells(row: SpreadsheetEntry) -> Iterator[CellError]:
     for column, text in row.values.items():
         most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
         if len(text) > most:
@@ -166,7 +168,7 @@ def find_long_or_unprintable_cells(row: ListEntry) -> Iterator[CellError]:
             yield row.build_cell_error(column, "fault.text_unprintable")
 
 
-def find_all_caps_name_errors(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
+def find_all_caps_name_errors(row: SpreadsheetEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
     """Yield an error if the name in a cell is typed all in capitals."""
     name = row.values[column]
     better = fix_all_caps(name, is_person=is_person)
@@ -174,7 +176,7 @@ def find_all_caps_name_errors(row: ListEntry, column: str, *, is_person: bool = 
         yield row.build_cell_error(column, "fault.in_capitals", better=better)
 
 
-def find_unprintable_name_errors(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
+def find_unprintable_name_errors(ctx: ImportContext, row: SpreadsheetEntry, *columns: str) -> Iterator[CellError]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
@@ -191,7 +193,7 @@ async def run_import_steps(
     ctx: ImportContext,
     kind: str,
     key: str,
-    steps: Sequence[ListStep],
+    steps: Sequence[ImportStep],
     papers: tuple[DocumentReference, ...],
     next_page: str,
 ) -> Receipt | BulkAct | None:
@@ -216,11 +218,11 @@ async def run_import_steps(
         names=names,
         papers=papers,
     )
-    await ctx.many_acts.start_bulk_act(many, lambda index, _: steps[int(index)].run(key), concurrency=1)
+    await ctx.bulk_acts.start_bulk_act(many, lambda index, _: steps[int(index)].run(key), concurrency=1)
     return many
 
 
-def summarize_steps_for_preview(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts if not one.answer}

@@ -8,10 +8,10 @@ from typing import BinaryIO
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import AmbiguousName, format_grouped_cell_errors
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
-from suyton.adapters.spreadsheets.list_format import FilledList, ListFormat, Question
-from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
+from suyton.adapters.spreadsheets.mapping import IGNORED, SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetFormat
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.bulk_acts import BulkAct
@@ -23,7 +23,7 @@ ImportResult = Receipt | BulkAct | None
 
 
 @dataclass(frozen=True)
-class ListSource:
+class SpreadsheetSource:
     """Where a list comes from: cells pasted from a spreadsheet, or else a stored file."""
 
     file: DocumentReference | None = None
@@ -59,7 +59,7 @@ class RowResult:
 
 
 @dataclass(kw_only=True)
-class ListFindings:
+class SpreadsheetFindings:
     """The errors, warnings and planned changes for a spreadsheet's entries."""
 
     faults: list[CellError] = field(default_factory=list)
@@ -85,7 +85,7 @@ class ListFindings:
 
 
 @dataclass(kw_only=True)
-class ListPlan(ListFindings):
+class SpreadsheetPlan(SpreadsheetFindings):
     """The findings about a list of proposals, people or units, and the way to import it."""
 
     start: Callable[[str], Awaitable[ImportResult]]
@@ -99,26 +99,26 @@ class ListPlan(ListFindings):
 
 
 @dataclass(frozen=True)
-class ListImport:
+class SpreadsheetImport:
     """One spreadsheet that a user is about to import."""
 
     kind: str
     """`units`, `people` or `proposals`."""
     owner_id: str
     """The unit or province for whose next list the corrections are saved."""
-    source: ListSource
-    mapping: ListMapping
-    list_format: ListFormat
-    plan: Callable[[FilledList], ListPlan]
+    source: SpreadsheetSource
+    mapping: SpreadsheetMapping
+    spreadsheet_format: SpreadsheetFormat
+    plan: Callable[[ParsedSpreadsheet], SpreadsheetPlan]
 
 
 @dataclass(frozen=True)
-class ListReview:
+class SpreadsheetReview:
     """A spreadsheet as it was read, and the plan for it."""
 
-    request: ListImport
-    filled: FilledList
-    plan: ListPlan
+    request: SpreadsheetImport
+    filled: ParsedSpreadsheet
+    plan: SpreadsheetPlan
 
     @property
     def is_ready(self) -> bool:
@@ -137,31 +137,34 @@ class ListReview:
         return len(shown - planned) > await run_in_threadpool(self.plan.count_started, key)
 
 
-def dry_run_spreadsheet_import(ctx: ImportContext, request: ListImport) -> ListReview:
+def dry_run_spreadsheet_import(ctx: ImportContext, request: SpreadsheetImport) -> SpreadsheetReview:
     """Read and check a spreadsheet without changing anything. An unreadable file is reported, not raised."""
-    filled = empty = FilledList(request.list_format, request.mapping)
+    filled = empty = ParsedSpreadsheet(request.spreadsheet_format, request.mapping)
     if not request.source.is_given:
-        return ListReview(request, empty, request.plan(empty))
+        return SpreadsheetReview(request, empty, request.plan(empty))
     saved = SavedMapping(*ctx.database.list_mappings.find_import_corrections(request.kind, request.owner_id))
     try:
         with request.source.open(ctx) as content:
-            filled = read_spreadsheet_list(content, request.list_format, request.mapping, saved)
+            filled = parse_spreadsheet(content, request.spreadsheet_format, request.mapping, saved)
         check_column_mapping(filled)
     except FileUnusable as error:
         plan = request.plan(empty)
         plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
-        return ListReview(request, filled, plan)
-    return ListReview(request, filled, request.plan(filled))
+        return SpreadsheetReview(request, filled, plan)
+    return SpreadsheetReview(request, filled, request.plan(filled))
 
 
-def check_column_mapping(filled: FilledList) -> None:
+def check_column_mapping(filled: ParsedSpreadsheet) -> None:
     """Raise FileUnusable if the mapping names something unknown, or no column has the names."""
     for table in filled.mapping.tables:
         if not 0 < table.table <= len(filled.tables):
             raise FileUnusable("mapping_unknown", given=str(table.table))
-        if unknown := set(table.columns.values()) - {IGNORED, *(column.id for column in filled.list_format.columns)}:
+        if unknown := set(table.columns.values()) - {
+            IGNORED,
+            *(column.id for column in filled.spreadsheet_format.columns),
+        }:
             raise FileUnusable("mapping_unknown", given=min(unknown))
-    name = filled.list_format.name_column
+    name = filled.spreadsheet_format.name_column
     read = [table for table in filled.tables if table.should_be_imported]
     if not read:
         raise FileUnusable("no_table_chosen")
@@ -170,7 +173,7 @@ def check_column_mapping(filled: FilledList) -> None:
 
 
 async def run_reviewed_import(
-    ctx: ImportContext, review: ListReview, key: str, previewed_hashes: Collection[str] | None = None
+    ctx: ImportContext, review: SpreadsheetReview, key: str, previewed_hashes: Collection[str] | None = None
 ) -> ImportResult:
     """Import a reviewed list, and save its corrections for the next one.
 

@@ -27,7 +27,7 @@ class RowMatcher:
         self._posts: defaultdict[str, list[str]] = defaultdict(list)
         """The posts under which each record was nominated, the latest last."""
         if record_ids := {record.id for match in matches for record in match.matches}:
-            for case in ctx.database.records.list_subject_nominations(finder.unit_id, record_ids):
+            for case in ctx.database.case_queries.list_subject_nominations(finder.unit_id, record_ids):
                 self._posts[case.subject_id].append(case.particulars.post)
         claims: defaultdict[str, list[Candidature]] = defaultdict(list)
         for match in matches:

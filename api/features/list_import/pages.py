@@ -7,11 +7,11 @@ from starlette.responses import Response
 from api.features.list_import.forms import check_preview_unchanged, read_spreadsheet_and_mapping
 from api.features.list_import.list_review import (
     ImportResult,
-    ListReview,
+    SpreadsheetReview,
     dry_run_spreadsheet_import,
     run_reviewed_import,
 )
-from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.preview_building import build_spreadsheet_preview
 from api.features.list_import.preview_table import arrange_preview
 from api.features.list_import.setup_imports import (
     choose_url_after_import,
@@ -53,14 +53,14 @@ def show_import_upload_form(what: str, ctx: SignedIn) -> Response:
 
 def _dry_run_posted_spreadsheet(
     ctx: PageContext, what: str, form: Form, papers: tuple[DocumentReference, ...]
-) -> ListReview:
+) -> SpreadsheetReview:
     source, mapping = read_spreadsheet_and_mapping(form, papers, f"{what}_list")
     return dry_run_spreadsheet_import(
         ctx.import_context, prepare_unit_or_staff_import(ctx.import_context, what, source, mapping)
     )
 
 
-def _render_upload_page(ctx: PageContext, what: str, review: ListReview | None = None) -> Response:
+def _render_upload_page(ctx: PageContext, what: str, review: SpreadsheetReview | None = None) -> Response:
     review = review or _dry_run_posted_spreadsheet(
         ctx, what, ctx.submitted_form, ctx.refusal.papers if ctx.refusal else ()
     )
@@ -68,7 +68,7 @@ def _render_upload_page(ctx: PageContext, what: str, review: ListReview | None =
         "features/list_import/list.html",
         what=what,
         list_import=review.request,
-        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        preview=build_spreadsheet_preview(ctx.import_context, review.filled, review.plan),
         arrange=arrange_preview,
     )
 
@@ -78,7 +78,7 @@ def _render_upload_page(ctx: PageContext, what: str, review: ListReview | None =
 async def import_spreadsheet(what: str, ctx: SignedIn) -> Response:
     """Import the new rows after a preview; if any row has an error, list all and import nothing."""
     get_permitted_import_type(ctx.import_context, what)
-    review: ListReview | None = None
+    review: SpreadsheetReview | None = None
 
     async def preview_or_import(form: Form) -> ImportResult:
         nonlocal review
@@ -111,7 +111,7 @@ async def import_spreadsheet(what: str, ctx: SignedIn) -> Response:
 def show_import_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
     """Show a background import's progress, reloading until it ends; redirect on success."""
     get_permitted_import_type(ctx.import_context, what)
-    many = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, many_id)
+    many = ctx.container.database.user_data.get_bulk_act(ctx.actor.account_id, many_id)
     if not (many.pending_case_ids or many.refused_case_ids):
         return ctx.redirect_with_receipt(many.back)
     under_way = many.is_running(ctx.now)

@@ -6,8 +6,8 @@ from dataclasses import replace
 from api.features.list_import.context import ImportContext
 from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
-from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
+from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.authority import Role
 from suyton.domain.features.list_import.similar_names import SimilarUnitNames
 from suyton.domain.names import KnownNames, fix_all_caps
@@ -101,7 +101,7 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     ]
 
 
-def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMapping) -> SpreadsheetFormat:
     columns = _list_staff_spreadsheet_columns(ctx)
     offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
     scopes = {
@@ -129,7 +129,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> 
         if find_code("office", texts["office"]) not in UNIT_ROLES:
             del texts["unit"]
 
-    return ListFormat(
+    return SpreadsheetFormat(
         columns,
         normalise_staff_row,
         is_unused=lambda texts, _: not (texts["name"] or texts["login"]),

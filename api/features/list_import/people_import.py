@@ -6,17 +6,17 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ListOutcome,
-    ListStep,
+    ImportOutcome,
+    ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
 from api.features.list_import.people_columns import UNIT_ROLES, format_role_and_scope
-from suyton.adapters.spreadsheets.list_format import ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import Answers
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.names import is_same_name, slugify_name
@@ -42,7 +42,7 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Answers) -> ListOutcome:
+def plan_people_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     planner = _PeoplePlanner(ctx)
     for row in rows:
@@ -55,7 +55,7 @@ class _PeoplePlanner:
     """Plans row by row, trying each act on the accounts as the earlier rows would leave them."""
 
     def __init__(self, ctx: ImportContext) -> None:
-        self.outcome = ListOutcome()
+        self.outcome = ImportOutcome()
         self._ctx, self._province_id = ctx, ctx.get_staff_user_province_id()
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
@@ -66,7 +66,7 @@ class _PeoplePlanner:
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
-    def add_row(self, row: ListEntry, logins: Mapping[str, str]) -> None:
+    def add_row(self, row: SpreadsheetEntry, logins: Mapping[str, str]) -> None:
         name, role = row.values["name"], row.values["office"]
         office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
         login = row.values["login"].lower() or _make_login(name)
@@ -93,7 +93,7 @@ class _PeoplePlanner:
             except DomainError as refusal:
                 self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
 
-    def _find_row_errors(self, row: ListEntry, login: str) -> Iterator[CellError]:
+    def _find_row_errors(self, row: SpreadsheetEntry, login: str) -> Iterator[CellError]:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
         name, owner = row.values["name"], self._people.get(login)
         needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
@@ -115,7 +115,7 @@ class _PeoplePlanner:
         elif owner.stage is PersonStage.GONE:
             yield row.build_cell_error("login", "cell_fault.account_closed", login=login, owner=owner.name)
 
-    def _plan_account_or_appointment(self, login: str, name: str, office: str) -> ListStep:
+    def _plan_account_or_appointment(self, login: str, name: str, office: str) -> ImportStep:
         """Plan to admit or to appoint a person. Raises what doing so would raise."""
         ctx = self._ctx
         if office not in self._office_names:
@@ -132,7 +132,7 @@ class _PeoplePlanner:
         trial = build_dry_run_act(ctx)
         step = replace(request, actor=trial.actor).validate_and_apply(person, trial, self._rulebook)
         self._people[login] = step.state
-        return ListStep(kind, (f"{person.name} ({login}): {self._office_names[office]}",), act)
+        return ImportStep(kind, (f"{person.name} ({login}): {self._office_names[office]}",), act)
 
     def _holds_office(self, person: Person | None, office: str) -> bool:
         held = person.list_unexpired_appointments(self._ctx.now) if person else ()

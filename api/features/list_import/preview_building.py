@@ -19,14 +19,20 @@ from api.features.list_import.list_preview import (
     RowState,
     TablePreview,
 )
-from api.features.list_import.list_review import ListFindings, RowResult
+from api.features.list_import.list_review import RowResult, SpreadsheetFindings
 from api.services.skipped_rows import Translator, format_cell_place
 from suyton.adapters.spreadsheets.builder import format_column_letters
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
-from suyton.adapters.spreadsheets.list_format import LIST_QUESTIONS, Column, FilledList, ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
+from suyton.adapters.spreadsheets.spreadsheet_format import (
+    LAYOUT_QUESTIONS,
+    Column,
+    ParsedSpreadsheet,
+    Question,
+    SpreadsheetEntry,
+)
 from suyton.adapters.spreadsheets.table_finding import Table
 from suyton.domain.names import canonicalize_name, fold_for_search
 from suyton.domain.rules.terms import SubjectKind
@@ -44,16 +50,16 @@ Origin = tuple[int, int]
 _NO_RESULT = RowResult()
 
 
-def build_list_preview(
-    ctx: Translator, filled: FilledList, findings: ListFindings, wanted: RowFilter | None = None
+def build_spreadsheet_preview(
+    ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, row_filter: RowFilter | None = None
 ) -> ListPreview:
     rows = _Rows(ctx, filled, findings)
-    is_long = filled.list_format.is_long
-    shown, pages = rows.select_page(wanted or RowFilter()) if is_long else (set(rows.states), 1)
+    is_long = filled.spreadsheet_format.is_long
+    shown, pages = rows.select_page(row_filter or RowFilter()) if is_long else (set(rows.states), 1)
     questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown, key=rows.rank)))
     tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
     has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
-    columns = filled.list_format.columns
+    columns = filled.spreadsheet_format.columns
     return ListPreview(
         tables=tables,
         fields=[
@@ -80,13 +86,13 @@ def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
     return line if len(line) <= most else f"{line[:most]}…"
 
 
-def _count_recipients(filled: FilledList) -> dict[str, int]:
-    name, details = filled.list_format.name_column.id, ["birth", "staff_number", "address", "workplace", "unit"]
+def _count_recipients(filled: ParsedSpreadsheet) -> dict[str, int]:
+    name, details = filled.spreadsheet_format.name_column.id, ["birth", "staff_number", "address", "workplace", "unit"]
     if name == "subject_name":  # nominees with different posts are different people
         details += ("post",)
     recipients = {
         (
-            entry.values.get("subject_kind", filled.list_format.recipient_kind),
+            entry.values.get("subject_kind", filled.spreadsheet_format.recipient_kind),
             canonicalize_name(entry.values[name]),
             *map(entry.values.get, details),
         )
@@ -100,13 +106,13 @@ def _count_recipients(filled: FilledList) -> dict[str, int]:
 class _Rows:
     """The rows of the tables that are read, each with its entries, errors and state."""
 
-    def __init__(self, ctx: Translator, filled: FilledList, findings: ListFindings) -> None:
-        self._ctx, self._columns = ctx, {column.id: column for column in filled.list_format.columns}
+    def __init__(self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings) -> None:
+        self._ctx, self._columns = ctx, {column.id: column for column in filled.spreadsheet_format.columns}
         self._open_names = {name.name for name in findings.similar_names if not name.answer}
-        self._entries: defaultdict[Origin, list[tuple[ListEntry, RowResult]]] = defaultdict(list)
+        self._entries: defaultdict[Origin, list[tuple[SpreadsheetEntry, RowResult]]] = defaultdict(list)
         for position, entry in enumerate(filled.rows):
             self._entries[entry.origin].append((entry, findings.results.get(position, _NO_RESULT)))
-        self._dropped: defaultdict[Origin, list[ListEntry]] = defaultdict(list)
+        self._dropped: defaultdict[Origin, list[SpreadsheetEntry]] = defaultdict(list)
         for entry in filled.dropped:
             self._dropped[entry.origin].append(entry)
         self._errors: defaultdict[str, list[str]] = defaultdict(list)
@@ -152,14 +158,14 @@ class _Rows:
         state = self.states[origin]
         return _STATE_RANKS[state], state is RowState.NEEDS_CHOICE and origin not in self._first_with_errors, origin
 
-    def select_page(self, wanted: RowFilter) -> tuple[set[Origin], int]:
+    def select_page(self, row_filter: RowFilter) -> tuple[set[Origin], int]:
         """Select a page of rows, and those that the user has ticked in or out; count the pages."""
-        words = fold_for_search(wanted.text).split()
+        words = fold_for_search(row_filter.text).split()
 
         def is_wanted(origin: Origin) -> bool:
             state, (_, row) = self.states[origin], self._rows[origin]
-            has_partly_skipped = wanted.state is RowState.SKIPPED and (row.left_out or self._get_unused(origin))
-            if wanted.state not in {None, state} and not has_partly_skipped:
+            has_partly_skipped = row_filter.state is RowState.SKIPPED and (row.left_out or self._get_unused(origin))
+            if row_filter.state not in {None, state} and not has_partly_skipped:
                 return False
             names = (next(iter(entry.values.values()), "") for entry, _ in self._entries.get(origin, ()))
             text = fold_for_search(" ".join((row.text, *names))) if words else ""
@@ -167,7 +173,7 @@ class _Rows:
 
         fitting = sorted(filter(is_wanted, self._rows), key=self.rank)
         pages = max(1, ceil(len(fitting) / ROWS_PER_PAGE))
-        first = (min(wanted.page, pages) - 1) * ROWS_PER_PAGE
+        first = (min(row_filter.page, pages) - 1) * ROWS_PER_PAGE
         ticked = (origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows)
         return {*fitting[first : first + ROWS_PER_PAGE], *ticked}, pages
 
@@ -213,7 +219,7 @@ class _Rows:
             for error in dict.fromkeys(self._errors[place])
         ]
 
-    def _label_values(self, entry: ListEntry, result: RowResult) -> dict[str, str]:
+    def _label_values(self, entry: SpreadsheetEntry, result: RowResult) -> dict[str, str]:
         asked = (one for one in result.questions if one.field in self._columns)
         values = entry.values | {
             one.field: "" if one.value == IGNORED else one.options.get(one.value, one.value) for one in asked
@@ -227,8 +233,10 @@ _STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
 class _Questions:
     """The questions of a preview: those of the shown rows and those with an answer, and others as far as they fit."""
 
-    def __init__(self, ctx: Translator, filled: FilledList, findings: ListFindings, shown: Iterable[Question]) -> None:
-        self._ctx, self._columns = ctx, {column.id: column for column in filled.list_format.columns}
+    def __init__(
+        self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
+    ) -> None:
+        self._ctx, self._columns = ctx, {column.id: column for column in filled.spreadsheet_format.columns}
         self._options = {name: self._list_choices(column) for name, column in self._columns.items()}
         self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
         self._positions = {(SAME_AS, one.text): position for position, one in enumerate(self.previews)}
@@ -243,7 +251,7 @@ class _Questions:
             self._positions[question.field, question.text] = len(self.previews)
             self.previews.append(self._describe(question))
 
-    def find_positions(self, entry: ListEntry, result: RowResult) -> list[int]:
+    def find_positions(self, entry: SpreadsheetEntry, result: RowResult) -> list[int]:
         keys = [(one.field, one.text) for one in (*entry.questions, *result.questions)]
         keys += ((SAME_AS, name) for name in result.similar_names)
         return [self._positions[key] for key in keys if key in self._positions]
@@ -258,7 +266,7 @@ class _Questions:
         return QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
 
     def _describe(self, question: Question) -> QuestionPreview:
-        if answers := LIST_QUESTIONS.get(question.field):
+        if answers := LAYOUT_QUESTIONS.get(question.field):
             say, key = self._ctx.say, f"list_question.{question.field}"
             choices = {one: say(f"{key}_{'skip' if one == IGNORED else one}", **question.facts) for one in answers}
             question = replace(question, options=choices, label=say(key))
@@ -336,7 +344,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
         )
 
 
-def _warn_of_unused_words(ctx: Translator, filled: FilledList) -> Iterator[str]:
+def _warn_of_unused_words(ctx: Translator, filled: ParsedSpreadsheet) -> Iterator[str]:
     first_rows: dict[str, int] = {}
     for entry in filled.rows:
         for text in entry.unused:

@@ -49,7 +49,7 @@ class ShownRow:
 
 
 @dataclass(frozen=True)
-class ListTable:
+class PreviewTable:
     """The headings, rows and questions for the template `parts/list_preview.html`."""
 
     headings: dict[str, str]
@@ -66,7 +66,7 @@ class ListTable:
     has_unclear_columns: bool
 
 
-def arrange_preview(preview: ListPreview) -> ListTable:
+def arrange_preview(preview: ListPreview) -> PreviewTable:
     ranks = list(RowState)
     rows = sorted(
         ((table, row) for table in preview.tables for row in table.rows), key=lambda pair: ranks.index(pair[1].state)
@@ -76,7 +76,7 @@ def arrange_preview(preview: ListPreview) -> ListTable:
     others = [(position, one) for position, one in enumerate(preview.questions) if position not in layout.asked]
     is_filtered_to_headings = all(one.row.state is RowState.HEADING for one in shown)
     columns = [column for table in preview.tables for column in table.columns]
-    return ListTable(
+    return PreviewTable(
         headings={group[0]: layout.labels[next(one for one in group if one in layout.used)] for group in layout.groups},
         rows=[one for one in shown if one.row.state is not RowState.HEADING or is_filtered_to_headings],
         heading_rows=[one for one in shown if one.row.state is RowState.HEADING and not is_filtered_to_headings],

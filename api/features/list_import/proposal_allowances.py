@@ -13,7 +13,7 @@ from suyton.domain.rules.allowance import IfExceeded
 
 
 @dataclass(frozen=True)
-class ListAllowances:
+class SpreadsheetAllowances:
     """What a spreadsheet does to the allowances of its rows."""
 
     drafts: Sequence[Nomination]
@@ -22,7 +22,7 @@ class ListAllowances:
     reason: AllowanceReason | None
 
     @classmethod
-    def count(cls, ctx: ImportContext, drafts: Sequence[Nomination], reason: str) -> "ListAllowances":
+    def count(cls, ctx: ImportContext, drafts: Sequence[Nomination], reason: str) -> "SpreadsheetAllowances":
         given = AllowanceReason(reason.strip(), ctx.actor.name, ctx.now) if reason.strip() else None
         return cls(drafts, list_uses_if_proposed(ctx.database, drafts), given)
 

@@ -9,8 +9,8 @@ from typing import Protocol
 
 from api.features.list_import.context import ImportContext
 from suyton.adapters.spreadsheets.headings import Clues
-from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
+from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
 from suyton.domain.record.identity import is_name_of_unit
@@ -54,7 +54,9 @@ _SUMMARY_CLUES = Clues(
     pattern="(tóm tắt |trích ngang |nội dung )?thành tích|tóm tắt|lý do|nội dung|trích yếu",
     recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
-_GIVER_CLUES = Clues("cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)")
+_AWARDING_BODY_CLUES = Clues(
+    "cấp( khen| đề nghị| trình| quyết định| tặng|$)|(cơ quan|thẩm quyền) (khen|quyết định|tặng)"
+)
 POST_CLUES = Clues(
     "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
 )
@@ -235,15 +237,21 @@ def _list_particulars_columns(
 
 
 def build_proposal_spreadsheet_format(
-    ctx: ImportContext, unit_id: str, awards: Mapping[str, AwardRule], kind: CommendationKind, mapping: ListMapping
-) -> ListFormat:
+    ctx: ImportContext,
+    unit_id: str,
+    awards: Mapping[str, AwardRule],
+    kind: CommendationKind,
+    mapping: SpreadsheetMapping,
+) -> SpreadsheetFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     if any(column.id == "post" for column in columns):  # these only tell namesakes apart, so the template lacks them
         columns += list_personal_columns(ctx, NAME)
-    columns.append(Column("giver", ctx.say("history_column.decided_by"), clues=_GIVER_CLUES, shown_under="award_id"))
+    columns.append(
+        Column("giver", ctx.say("history_column.decided_by"), clues=_AWARDING_BODY_CLUES, shown_under="award_id")
+    )
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
-    return ListFormat(
+    return SpreadsheetFormat(
         columns,
         refiner.normalise_row,
         _row_lacks_award_and_summary,
@@ -252,17 +260,17 @@ def build_proposal_spreadsheet_format(
     )
 
 
-def _add_giver_to_award(award: str, giver: str, find_code: FindCode) -> str:
+def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:
     """Join an award and the body that is to give it. If they contradict each other, the text is not understood."""
     found = match_start(
         "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words := phrases.normalize_award_phrase(award)
     )
-    if not (found and giver):
+    if not (found and awarding_body):
         return award
     if found[0] == words:
-        return f"{award} {giver}"
-    agrees = phrases.guess_award(f"{found[0]} {giver}") == find_code("award_id", award)
-    return award if agrees else award + UNCLEAR_MARK + giver
+        return f"{award} {awarding_body}"
+    agrees = phrases.guess_award(f"{found[0]} {awarding_body}") == find_code("award_id", award)
+    return award if agrees else award + UNCLEAR_MARK + awarding_body
 
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
@@ -284,7 +292,7 @@ class _ProposalRefiner:
     fix_capitals: bool
 
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
-        texts["award_id"] = _add_giver_to_award(texts["award_id"], texts["giver"], find_code)
+        texts["award_id"] = _add_body_to_award(texts["award_id"], texts["giver"], find_code)
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
         stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
         if stated or not texts["subject_kind"]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.list_review import RowResult
-from suyton.adapters.spreadsheets.list_format import Question
+from suyton.adapters.spreadsheets.spreadsheet_format import Question
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.record import Claim, SubjectRecord
@@ -14,7 +14,7 @@ from suyton.domain.rules.rulebook import Rulebook
 GROUND = "ground_id"
 
 
-class ListGrounds:
+class SpreadsheetGrounds:
     """Shows each chosen ground as a guess. One answer changes it for all rows with that award and guess."""
 
     def __init__(self, ctx: ImportContext, answers: Mapping[str, str], dossier: Sequence[DocumentReference]) -> None:

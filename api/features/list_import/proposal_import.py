@@ -14,11 +14,11 @@ from urllib.parse import urlencode
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import SAME_AS, convert_refusal_to_cell_error, find_long_or_unprintable_cells
-from api.features.list_import.list_review import ListImport, ListPlan, ListSource, RowResult
+from api.features.list_import.list_review import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
 from api.features.list_import.namesakes import RowMatcher, label_nominees
-from api.features.list_import.proposal_allowances import ListAllowances
+from api.features.list_import.proposal_allowances import SpreadsheetAllowances
 from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
-from api.features.list_import.proposal_grounds import GROUND, ListGrounds
+from api.features.list_import.proposal_grounds import GROUND, SpreadsheetGrounds
 from api.services.background.tasks import MAX_CONCURRENT_CASES
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.nominees import NomineeFinder, TypedNominee
@@ -35,9 +35,9 @@ from api.services.typed_proposals import (
 )
 from api.services.visibility import log_verdict_read, may_read_unit_data
 from api.services.years import get_year_under_review
-from suyton.adapters.spreadsheets.list_format import FilledList, ListEntry
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, SpreadsheetEntry
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Role
@@ -110,14 +110,14 @@ class BulkProposalOffer:
 def list_bulk_proposal_options(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
     """List the bulk proposals that the user may submit today."""
     openings = list_awards_proposable_today(
-        ctx.database.records, ctx.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
+        ctx.database.case_queries, ctx.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
     )
     grouped: dict[tuple[str, int, CommendationKind], list[AwardOpening]] = {}
     for opening in openings:
         grouped.setdefault((opening.unit_id, opening.year, opening.kind), []).append(opening)
     for (unit_id, year, kind), alike in grouped.items():
         if all(opening.round for opening in alike):  # an earlier year stays open as long as its round does
-            rules = ctx.rulebooks.in_force(ctx.database.records.get_province_of_unit(unit_id).id)
+            rules = ctx.rulebooks.in_force(ctx.database.case_queries.get_province_of_unit(unit_id).id)
             rulebook = rules.select_rulebook_for_case(kind, year, ctx.today)
             awards = list_awards_open_to_unit_kind(
                 ctx.name_lookup.unit_histories.get_history(unit_id).kind, rulebook, kind, in_bloc=False
@@ -194,7 +194,7 @@ class SharedAchievement:
 
 
 @dataclass(frozen=True)
-class ListedProposal:
+class ImportedProposal:
     """A validated row: the candidature, its summary and its eligibility."""
 
     candidature: Candidature
@@ -219,18 +219,18 @@ def prepare_proposal_import(
     offer: BulkProposalOffer,
     shared: SharedAchievement,
     dossier: tuple[DocumentReference, ...],
-    source: ListSource,
-    mapping: ListMapping,
+    source: SpreadsheetSource,
+    mapping: SpreadsheetMapping,
     allowance_reason: str = "",
-) -> ListImport:
+) -> SpreadsheetImport:
     """Prepare the import of a list of proposals, each of which gets the same dossier."""
     # An award that is not on offer is read too, so that its row can be told why.
-    packs = ctx.rulebooks.in_force(ctx.database.records.get_province_of_unit(offer.unit_id).id).packs()
+    packs = ctx.rulebooks.in_force(ctx.database.case_queries.get_province_of_unit(offer.unit_id).id).packs()
     others = {rule.id: rule for pack in packs for rule in pack.awards}
     awards = {**offer.awards, **others, **offer.awards}
     identify = partial(_derive_import_id, ctx, source, mapping)
 
-    def plan(filled: FilledList) -> ListPlan:
+    def plan(filled: ParsedSpreadsheet) -> SpreadsheetPlan:
         faults = _find_count_or_achievement_errors(offer, shared, filled.rows) if source.is_given else []
         rows = [] if faults else filled.rows
         results = {position: RowResult() for position in range(len(rows))}
@@ -238,15 +238,15 @@ def prepare_proposal_import(
         finder = NomineeFinder(ctx.database, ctx.name_lookup.unit_histories, ctx.actor, offer.unit_id, awards, ctx.now)
         nominees = [nominee for nominee in typed if isinstance(nominee, TypedNominee)]
         matcher = RowMatcher(ctx, finder, nominees, mapping.answers.get(SAME_AS, {}))
-        grounds = ListGrounds(ctx, mapping.answers.get(GROUND, {}), dossier)
+        grounds = SpreadsheetGrounds(ctx, mapping.answers.get(GROUND, {}), dossier)
         read = zip(rows, typed, results.values(), strict=True)
         listed, rows_by_id = _read_proposals(ctx, offer, awards, read, matcher, grounds, faults)
-        places = ListAllowances.count(ctx, [one.draft for one in listed.values() if one.draft], allowance_reason)
+        places = SpreadsheetAllowances.count(ctx, [one.draft for one in listed.values() if one.draft], allowance_reason)
         for id_, refusal in places.list_refusals():
             faults.append(convert_refusal_to_cell_error(ctx, rows_by_id[id_], "subject_name", refusal))
         new = {id_: listed[id_] for id_ in places.sort_for_submission()}
         papers = _list_required_papers(offer, awards, listed.values())
-        return ListPlan(
+        return SpreadsheetPlan(
             start=lambda key: _submit_proposals_in_background(ctx, offer, new, dossier, source, identify(key), places),
             count_started=lambda key: _count_started_proposals(ctx, identify(key)),
             faults=faults,
@@ -260,22 +260,22 @@ def prepare_proposal_import(
             missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
         )
 
-    list_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
-    return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
+    spreadsheet_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
+    return SpreadsheetImport("proposals", offer.unit_id, source, mapping, spreadsheet_format, plan)
 
 
 def _read_proposals(
     ctx: ImportContext,
     offer: BulkProposalOffer,
     awards: Mapping[str, AwardRule],
-    rows: Iterable[tuple[ListEntry, TypedNominee | list[CellError], RowResult]],
+    rows: Iterable[tuple[SpreadsheetEntry, TypedNominee | list[CellError], RowResult]],
     matcher: RowMatcher,
-    grounds: ListGrounds,
+    grounds: SpreadsheetGrounds,
     faults: list[CellError],
-) -> tuple[dict[str, ListedProposal], dict[str, ListEntry]]:
+) -> tuple[dict[str, ImportedProposal], dict[str, SpreadsheetEntry]]:
     """Return the proposals and their rows by nomination id. Fill in each row's result, and add to ``faults``."""
-    listed: dict[str, ListedProposal] = {}
-    rows_by_id: dict[str, ListEntry] = {}
+    listed: dict[str, ImportedProposal] = {}
+    rows_by_id: dict[str, SpreadsheetEntry] = {}
     results_by_id: dict[str, RowResult] = {}
     for row, nominee, result in rows:
         if isinstance(nominee, list):
@@ -309,7 +309,7 @@ def _read_proposals(
 
 
 def _find_count_or_achievement_errors(
-    offer: BulkProposalOffer, shared: SharedAchievement, rows: Sequence[ListEntry]
+    offer: BulkProposalOffer, shared: SharedAchievement, rows: Sequence[SpreadsheetEntry]
 ) -> list[CellError]:
     if offer.kind is CommendationKind.SUDDEN and not shared.name:
         return [CellError("", "cell_fault.deed_missing", {})]
@@ -318,7 +318,9 @@ def _find_count_or_achievement_errors(
     return [] if rows else [CellError("", "cell_fault.nobody", {})]
 
 
-def _list_year_and_summary_warnings(ctx: ImportContext, offer: BulkProposalOffer, filled: FilledList) -> list[str]:
+def _list_year_and_summary_warnings(
+    ctx: ImportContext, offer: BulkProposalOffer, filled: ParsedSpreadsheet
+) -> list[str]:
     warnings = []
     rows = (row for table in filled.tables if table.should_be_imported for row in table.rows)
     years = {year for row in rows if row.reason in {"title", "part"} for year in read_title_years(row.text)}
@@ -332,7 +334,7 @@ def _list_year_and_summary_warnings(ctx: ImportContext, offer: BulkProposalOffer
 
 
 def _list_required_papers(
-    offer: BulkProposalOffer, awards: Mapping[str, AwardRule], proposals: Iterable[ListedProposal]
+    offer: BulkProposalOffer, awards: Mapping[str, AwardRule], proposals: Iterable[ImportedProposal]
 ) -> tuple[str, ...]:
     """List the kinds of paper that the proposals need; without any, those that all awards need."""
     candidatures = (proposal.candidature for proposal in proposals)
@@ -343,7 +345,7 @@ def _list_required_papers(
 
 
 def _group_nominees_by_award_verdict(
-    ctx: ImportContext, proposals: Iterable[ListedProposal]
+    ctx: ImportContext, proposals: Iterable[ImportedProposal]
 ) -> Iterator[tuple[str, str]]:
     """Yield the nominees' names, grouped by award and by eligibility."""
     groups: dict[tuple[str, str], list[str]] = {}
@@ -357,11 +359,11 @@ def _group_nominees_by_award_verdict(
         yield f"{award} ({len(names)}): {verdict}", "; ".join(names)
 
 
-def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
+def _get_nominee_name(ctx: ImportContext, proposal: ImportedProposal) -> str:
     return proposal.label or ctx.name_lookup.get_unit_name(proposal.candidature.unit_id)
 
 
-def _find_row_errors(row: ListEntry) -> list[CellError]:
+def _find_row_errors(row: SpreadsheetEntry) -> list[CellError]:
     needed = ("award_id", "subject_name", "subject_kind", "summary")
     missing = (row.build_cell_error(name, "fault.missing") for name in needed if not has_visible_text(row.values[name]))
     return list(row.faults or [*find_long_or_unprintable_cells(row)] or missing)
@@ -372,9 +374,9 @@ def _parse_proposal_row(
     offer: BulkProposalOffer,
     rule: AwardRule,
     candidature: Candidature,
-    row: ListEntry,
+    row: SpreadsheetEntry,
     choose_ground: ChooseGround,
-) -> ListedProposal | list[CellError]:
+) -> ImportedProposal | list[CellError]:
     """Validate a row's candidature as one proposal, or return its errors."""
     try:
         candidature = replace(candidature, round_id=offer.find_round_id(candidature))
@@ -395,7 +397,7 @@ def _read_row_nominee(
     offer: BulkProposalOffer,
     awards: Mapping[str, AwardRule],
     shared: SharedAchievement,
-    row: ListEntry,
+    row: SpreadsheetEntry,
 ) -> TypedNominee:
     rule = awards[row.values["award_id"]]
     subject_kind = row.values["subject_kind"]
@@ -409,7 +411,9 @@ def _read_row_nominee(
     return TypedNominee(candidature, states_workplace="address" not in row.lacking)
 
 
-def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:
+def _find_candidature_cell_errors(
+    rule: AwardRule, candidature: Candidature, row: SpreadsheetEntry
+) -> Iterator[CellError]:
     """Yield the errors that the form of a single proposal would report."""
     if (ground := row.values.get("ground_id")) and not candidature.ground_id:
         yield row.build_cell_error("ground_id", "fault.ground_of_another", given=ground)
@@ -423,13 +427,13 @@ def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row
 
 def _evaluate_row_eligibility(
     ctx: ImportContext, candidature: Candidature, summary: str, choose_ground: ChooseGround
-) -> ListedProposal:
+) -> ImportedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     candidature = choose_attempt(ctx.database, candidature)
     try:
-        case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
+        case = ctx.acts.opener.build_nomination_case(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:
-        return ListedProposal(candidature, summary)
+        return ImportedProposal(candidature, summary)
     records = ctx.database.subject_records
     judgement = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility)
     log_verdict_read(ctx.database, judgement.evidence.record, ctx.actor, ctx.now)
@@ -440,7 +444,7 @@ def _evaluate_row_eligibility(
         return _evaluate_row_eligibility(ctx, replace(candidature, ground_id=ground_id), summary, choose_ground)
     why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
-    return ListedProposal(candidature, summary, verdict.answer, tuple(findings), draft=case.nomination)
+    return ImportedProposal(candidature, summary, verdict.answer, tuple(findings), draft=case.nomination)
 
 
 def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
@@ -462,16 +466,16 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
     return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
 
 
-def _derive_import_id(ctx: ImportContext, source: ListSource, mapping: ListMapping, key: str) -> str:
+def _derive_import_id(ctx: ImportContext, source: SpreadsheetSource, mapping: SpreadsheetMapping, key: str) -> str:
     """Derive the id of the bulk act that imports this spreadsheet under an idempotency key."""
-    if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
+    if source.pasted or mapping != SpreadsheetMapping():  # the bulk act compares only its files
         key += f".{hash_user_input(source.content_hash, repr(mapping))[:16]}"
     return derive_bulk_act_id(ctx.actor.account_id, key)
 
 
 def _count_started_proposals(ctx: ImportContext, import_id: str) -> int:
     try:
-        return len(ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id).case_ids)
+        return len(ctx.database.user_data.get_bulk_act(ctx.actor.account_id, import_id).case_ids)
     except Unknown:
         return 0
 
@@ -479,11 +483,11 @@ def _count_started_proposals(ctx: ImportContext, import_id: str) -> int:
 async def _submit_proposals_in_background(
     ctx: ImportContext,
     offer: BulkProposalOffer,
-    new: Mapping[str, ListedProposal],
+    new: Mapping[str, ImportedProposal],
     dossier: tuple[DocumentReference, ...],
-    source: ListSource,
+    source: SpreadsheetSource,
     import_id: str,
-    places: ListAllowances,
+    places: SpreadsheetAllowances,
 ) -> BulkAct | None:
     """Start the bulk act that submits each new proposal, unless this request has started it."""
     many = BulkAct(
@@ -497,7 +501,7 @@ async def _submit_proposals_in_background(
         papers=(source.file, *dossier) if source.file and not source.pasted else dossier,
     )
     with suppress(Unknown):
-        find = ctx.database.personal.get_bulk_act
+        find = ctx.database.user_data.get_bulk_act
         started = await run_in_threadpool(find, many.account_id, many.id)
         if set(started.papers) == set(many.papers):
             return started
@@ -506,9 +510,9 @@ async def _submit_proposals_in_background(
 
     async def propose(case_id: str, key: str) -> Receipt:
         candidature, summary = new[case_id].candidature, new[case_id].summary
-        return await ctx.acts.openings.propose_nomination(
+        return await ctx.acts.opener.propose_nomination(
             ctx.actor, key, candidature, summary, dossier, allowance_reason=places.find_reason(case_id)
         )
 
-    await ctx.many_acts.start_bulk_act(many, propose, 1 if places.must_keep_order else MAX_CONCURRENT_CASES)
+    await ctx.bulk_acts.start_bulk_act(many, propose, 1 if places.must_keep_order else MAX_CONCURRENT_CASES)
     return many

@@ -8,8 +8,8 @@ from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.features.list_import.forms import check_preview_unchanged, read_spreadsheet_and_mapping
-from api.features.list_import.list_review import ListReview, dry_run_spreadsheet_import, run_reviewed_import
-from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.list_review import SpreadsheetReview, dry_run_spreadsheet_import, run_reviewed_import
+from api.features.list_import.preview_building import build_spreadsheet_preview
 from api.features.list_import.preview_table import arrange_preview
 from api.features.list_import.proposal_columns import list_proposal_columns
 from api.features.list_import.proposal_import import (
@@ -63,7 +63,7 @@ def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind:
     ctx.form_draft_path = offer.upload_page_url
     ctx.refusal = ctx.restore_form_draft()
     if again:
-        papers = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, again).papers
+        papers = ctx.container.database.user_data.get_bulk_act(ctx.actor.account_id, again).papers
         ctx.refusal = RedisplayedForm("", Form(FormData({"act": ACT})), 200, papers=papers)
     return _render_upload_page(ctx, offer)
 
@@ -74,7 +74,7 @@ def _dry_run_posted_proposals(
     form: Form,
     shared_achievement: SharedAchievement,
     papers: tuple[DocumentReference, ...],
-) -> ListReview:
+) -> SpreadsheetReview:
     dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
     source, mapping = read_spreadsheet_and_mapping(form, papers, LIST_PAPER)
     request = prepare_proposal_import(
@@ -83,7 +83,9 @@ def _dry_run_posted_proposals(
     return dry_run_spreadsheet_import(ctx.import_context, request)
 
 
-def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: ListReview | None = None) -> Response:
+def _render_upload_page(
+    ctx: PageContext, offer: BulkProposalOffer, review: SpreadsheetReview | None = None
+) -> Response:
     if review is None:
         shared = SharedAchievement(ctx.submitted_form.get_text("achievement"))
         with suppress(FormError):  # the form shows an unreadable date at its field
@@ -98,7 +100,7 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: List
         list_import=review.request,
         papers=review.plan.papers,
         needs_reason=review.plan.needs_reason,
-        preview=build_list_preview(ctx.import_context, review.filled, review.plan),
+        preview=build_spreadsheet_preview(ctx.import_context, review.filled, review.plan),
         arrange=arrange_preview,
     )
 
@@ -114,7 +116,7 @@ async def import_proposal_spreadsheet(ctx: SignedIn) -> Response:
         return RedirectResponse("/proposals", 303)
     ctx.form_draft_path = offer.upload_page_url
     ctx.about = ctx.say("page.proposal_list.title")
-    review: ListReview | None = None
+    review: SpreadsheetReview | None = None
 
     async def preview_or_import(form: Form) -> BulkAct:
         nonlocal review

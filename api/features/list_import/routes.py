@@ -14,8 +14,8 @@ from api.features.list_import.list_preview import (
     RowPreview,
     TablePreview,
 )
-from api.features.list_import.list_review import ListImport, dry_run_spreadsheet_import, run_reviewed_import
-from api.features.list_import.preview_building import build_list_preview
+from api.features.list_import.list_review import SpreadsheetImport, dry_run_spreadsheet_import, run_reviewed_import
+from api.features.list_import.preview_building import build_spreadsheet_preview
 from api.features.list_import.proposal_import import (
     SharedAchievement,
     prepare_proposal_import,
@@ -74,7 +74,7 @@ async def _build_import_context(request: Request, caller: SignedIn, container: A
 Importer = Annotated[ImportContext, Depends(_build_import_context)]
 
 
-def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> ListImport:
+def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> SpreadsheetImport:
     source, mapping = body.source, body.mapping.to_mapping()
     if list_kind != "proposals":
         return prepare_unit_or_staff_import(ctx, list_kind, source, mapping)
@@ -98,7 +98,7 @@ def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importe
     Correct the reading with `mapping` until `is_ready` is true.
     """
     review = dry_run_spreadsheet_import(ctx, _prepare_import(ctx, list_kind, body))
-    return build_list_preview(ctx, review.filled, review.plan)
+    return build_spreadsheet_preview(ctx, review.filled, review.plan)
 
 
 @router.post(
@@ -130,5 +130,5 @@ async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer,
 @router.get("/list-imports/{import_id}", summary="How far an import is", responses=describe(_PROGRESS, errors.Unknown))
 def get_import_progress(import_id: str, ctx: Importer) -> ImportProgress:
     """Get the progress of one of the caller's own imports."""
-    many = ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id)
+    many = ctx.database.user_data.get_bulk_act(ctx.actor.account_id, import_id)
     return ImportProgress.from_result(many)

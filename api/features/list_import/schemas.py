@@ -5,7 +5,7 @@ from typing import Annotated, Self
 
 from pydantic import Field, model_validator
 
-from api.features.list_import.list_review import ImportResult, ListSource
+from api.features.list_import.list_review import ImportResult, SpreadsheetSource
 from api.schemas.fields import (
     Attachment,
     CleanText,
@@ -18,7 +18,7 @@ from api.schemas.fields import (
     Year,
     build_example_config,
 )
-from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.rules.terms import CommendationKind
 
@@ -48,12 +48,12 @@ class ListMappingBody(RequestBody):
     )
     fix_capitals: bool = Field(True, description="Convert names in capitals to normal spelling.")
 
-    def to_mapping(self) -> ListMapping:
+    def to_mapping(self) -> SpreadsheetMapping:
         tables = tuple(TableMapping(**table.model_dump()) for table in self.tables)
-        return ListMapping(tables, self.answers, self.fix_capitals)
+        return SpreadsheetMapping(tables, self.answers, self.fix_capitals)
 
 
-class ListSourceBody(RequestBody):
+class SpreadsheetSourceBody(RequestBody):
     """The fields that all import requests share: the spreadsheet, how to read it, and the confirmed preview."""
 
     file: Attachment | None = None
@@ -75,11 +75,11 @@ class ListSourceBody(RequestBody):
         return bool(self.file) + bool(self.pasted)
 
     @property
-    def source(self) -> ListSource:
-        return ListSource(self.file, self.pasted)
+    def source(self) -> SpreadsheetSource:
+        return SpreadsheetSource(self.file, self.pasted)
 
 
-class ListBody(ListSourceBody):
+class ListBody(SpreadsheetSourceBody):
     """A spreadsheet, as a stored `file` or as `pasted` cells, and how to read it."""
 
     model_config = build_example_config(

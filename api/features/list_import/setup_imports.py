@@ -6,16 +6,21 @@ from dataclasses import dataclass
 from api.features.list_import import people_columns, people_import, unit_columns, unit_import
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ListOutcome,
+    ImportOutcome,
     count_done_steps,
     find_long_or_unprintable_cells,
     run_import_steps,
     summarize_steps_for_preview,
 )
-from api.features.list_import.list_review import ListImport, ListPlan, ListSource, RowResult
-from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListEntry, ListFormat
-from suyton.adapters.spreadsheets.mapping import Answers, ListMapping
+from api.features.list_import.list_review import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
+from suyton.adapters.spreadsheets.mapping import Answers, SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import (
+    Column,
+    ParsedSpreadsheet,
+    SpreadsheetEntry,
+    SpreadsheetFormat,
+)
 from suyton.domain.authority import Role
 from suyton.domain.errors import NotAuthorised, Unknown
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES
@@ -27,8 +32,8 @@ class SetupImport:
 
     list_template_columns: Callable[[ImportContext], list[Column]]
     list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]
-    build_format: Callable[[ImportContext, ListMapping], ListFormat]
-    plan: Callable[[ImportContext, Sequence[ListEntry], Answers], ListOutcome]
+    build_format: Callable[[ImportContext, SpreadsheetMapping], SpreadsheetFormat]
+    plan: Callable[[ImportContext, Sequence[SpreadsheetEntry], Answers], ImportOutcome]
     roles: tuple[Role, ...]
     """The roles that may run the import."""
     next_page: str
@@ -71,23 +76,25 @@ def choose_url_after_import(ctx: ImportContext, kind: str) -> str:
     return "/tasks" if kind == "units" and is_administrator else SETUP_IMPORTS[kind].next_page
 
 
-def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSource, mapping: ListMapping) -> ListImport:
+def prepare_unit_or_staff_import(
+    ctx: ImportContext, kind: str, source: SpreadsheetSource, mapping: SpreadsheetMapping
+) -> SpreadsheetImport:
     """Prepare the import of a list of units or people. Raises NotAuthorised."""
     setup = SETUP_IMPORTS[kind]
     if not setup.is_allowed(ctx):
         raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup.roles))
 
-    def plan(filled: FilledList) -> ListPlan:
+    def plan(filled: ParsedSpreadsheet) -> SpreadsheetPlan:
         rows = filled.rows
         faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
-        outcome = ListOutcome(faults=faults)
+        outcome = ImportOutcome(faults=faults)
         if rows and not faults:
             outcome = setup.plan(ctx, rows, mapping.answers)
         elif source.is_given and not rows:
             outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
         papers = (source.file,) if source.file else ()
         next_page = choose_url_after_import(ctx, kind)
-        return ListPlan(
+        return SpreadsheetPlan(
             start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
             count_started=lambda key: count_done_steps(ctx, key),
             faults=outcome.faults,
@@ -97,11 +104,11 @@ def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSour
             results={} if faults else _describe_row_results(rows, outcome),
         )
 
-    list_format = setup.build_format(ctx, mapping)
-    return ListImport(kind, ctx.province_id, source, mapping, list_format, plan)
+    spreadsheet_format = setup.build_format(ctx, mapping)
+    return SpreadsheetImport(kind, ctx.province_id, source, mapping, spreadsheet_format, plan)
 
 
-def _describe_row_results(rows: Sequence[ListEntry], outcome: ListOutcome) -> dict[int, RowResult]:
+def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportOutcome) -> dict[int, RowResult]:
     doubts, known = {doubt.name for doubt in outcome.doubts}, set(outcome.known)
     return {
         position: RowResult(

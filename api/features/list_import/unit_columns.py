@@ -6,8 +6,8 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
-from suyton.adapters.spreadsheets.list_format import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, SpreadsheetMapping
+from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.text.office_phrases import (
@@ -27,13 +27,13 @@ def list_template_columns(ctx: ImportContext) -> list[Column]:
     return _list_unit_spreadsheet_columns(ctx, ctx.language)
 
 
-def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+def build_unit_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMapping) -> SpreadsheetFormat:
     leaders = [
         Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng"), has_names=True),
         Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó"), has_names=True),
     ]
     columns = [*_list_unit_spreadsheet_columns(ctx, *ctx.languages), *leaders]
-    return ListFormat(
+    return SpreadsheetFormat(
         columns,
         partial(_normalise_unit_row, mapping),
         recipient_kind="unit",
@@ -141,7 +141,7 @@ def _split_cell_into_unit_names(text: str) -> list[str]:
 _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)
 
 
-def _normalise_unit_row(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
+def _normalise_unit_row(mapping: SpreadsheetMapping, texts: dict[str, str], _: FindCode) -> None:
     """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
     remark = _REMARK.fullmatch(texts["name"][:300])
     if remark and guess_bloc_leader_or_deputy(remark[2]):

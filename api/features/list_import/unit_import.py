@@ -9,8 +9,8 @@ from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
     SAME_AS,
     ImportNameMatcher,
-    ListOutcome,
-    ListStep,
+    ImportOutcome,
+    ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
     find_all_caps_name_errors,
@@ -18,9 +18,9 @@ from api.features.list_import.import_steps import (
 )
 from api.features.list_import.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.list_format import ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED, Answers
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
 from suyton.domain.errors import DomainError
 from suyton.domain.names import KnownNames, canonicalize_name
 from suyton.domain.rules.terms import UnitKind
@@ -36,7 +36,7 @@ FOUNDED_AT_ONCE = 200
 
 def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = find_year_to_plan(ctx.database.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
+    now = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     year = [one for one in ctx.database.units.list_bloc_years() if one.year == now]
     for unit_id in ctx.name_lookup.list_active_units(ctx.province_id):
         unit, name = ctx.name_lookup.unit_histories.get_history(unit_id), ctx.name_lookup.get_unit_name(unit_id)
@@ -56,14 +56,17 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
 
 def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
-    kept = ctx.database.records.list_administered_units(ctx.province_id)
+    kept = ctx.database.case_queries.list_administered_units(ctx.province_id)
     return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
-def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Answers) -> ListOutcome:
+def plan_units_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
-    outcome = ListOutcome()
-    own, bloc_ids = _get_province_unit_histories(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
+    outcome = ImportOutcome()
+    own, bloc_ids = (
+        _get_province_unit_histories(ctx),
+        ctx.database.case_queries.list_administered_blocs(ctx.province_id),
+    )
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
     units = ImportNameMatcher(
@@ -74,7 +77,7 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: An
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _find_unit_name_errors(ctx, listed)
-    members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
+    members: dict[str, dict[str, SpreadsheetEntry]] = defaultdict(dict)
     outcome.steps += _build_unit_import_steps(ctx, listed)
     for unit_id, row in listed:
         if bloc := row.values["bloc"]:
@@ -91,7 +94,7 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: An
             outcome.faults += find_all_caps_name_errors(row, "bloc")
             outcome.faults += find_unprintable_name_errors(ctx, row, "bloc")
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
-            outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
+            outcome.steps.append(ImportStep("bloc", (row.values["bloc"],), found))
     histories = _dry_run_unit_changes(ctx, listed, outcome)
     _plan_parent_changes(ctx, listed, histories, answers.get("parent", {}), outcome)
     outcome.notes = {
@@ -105,13 +108,13 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: An
     return outcome
 
 
-def _build_unit(ctx: ImportContext, unit_id: str, row: ListEntry) -> Unit:
+def _build_unit(ctx: ImportContext, unit_id: str, row: SpreadsheetEntry) -> Unit:
     kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
     return Unit(unit_id, row.values["name"], row.values["short_name"], ctx.province_id, kind)
 
 
 def _dry_run_unit_changes(
-    ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]], outcome: ListOutcome
+    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]], outcome: ImportOutcome
 ) -> UnitHistories:
     """Add the errors that the units' steps would meet, and return the units as they would be."""
     act, stored = build_dry_run_act(ctx), ctx.name_lookup.unit_histories
@@ -139,10 +142,10 @@ def _dry_run_unit_changes(
 
 def _plan_parent_changes(
     ctx: ImportContext,
-    listed: Sequence[tuple[str, ListEntry]],
+    listed: Sequence[tuple[str, SpreadsheetEntry]],
     histories: UnitHistories,
     answers: Mapping[str, str],
-    outcome: ListOutcome,
+    outcome: ImportOutcome,
 ) -> None:
     """Add a step for each row that names another parent than its unit has. An empty cell changes nothing."""
     names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})
@@ -174,10 +177,12 @@ def _plan_parent_changes(
                 outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "parent", refusal))
                 continue
             step = partial(ctx.acts.units.set_unit_parent, ctx.actor, unit_id=unit_id, parent_id=parent_id)
-            outcome.steps.append(ListStep("parent", (row.values["name"],), step))
+            outcome.steps.append(ImportStep("parent", (row.values["name"],), step))
 
 
-def _build_unit_import_steps(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
+def _build_unit_import_steps(
+    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]]
+) -> Iterator[ImportStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
     acts, new = ctx.acts, []
     for unit_id, row in listed:
@@ -186,14 +191,14 @@ def _build_unit_import_steps(ctx: ImportContext, listed: Sequence[tuple[str, Lis
             new.append(unit)
         elif unit.kind and unit.kind is not known.kind:
             classify = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=unit.kind)
-            yield ListStep("kind", (unit.name,), classify)
+            yield ImportStep("kind", (unit.name,), classify)
     for first in range(0, len(new), FOUNDED_AT_ONCE):
         some = new[first : first + FOUNDED_AT_ONCE]
         found = partial(acts.units.create_units, ctx.actor, units=some, decision_number=LISTED)
-        yield ListStep("unit", tuple(one.name for one in some), found)
+        yield ImportStep("unit", tuple(one.name for one in some), found)
 
 
-def _find_unit_name_errors(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellError]:
+def _find_unit_name_errors(ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]]) -> Iterator[CellError]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
     names = KnownNames(
         {

@@ -59,7 +59,7 @@ class PortalIntake(PeriodicTask):
         self._access = access
         self._acts = acts
         self._database = database
-        self._records = database.records
+        self._queries = database.case_queries
         self._uploads = uploads
         self._wording = wording
         self.waiting: Mapping[str, str] = {}
@@ -92,7 +92,7 @@ class PortalIntake(PeriodicTask):
         """
         if filed.filer not in portal.access.units:
             raise Unknown(noun="unit", id=filed.filer)
-        unit = await run_in_threadpool(self._records.get_unit, portal.access.units[filed.filer])
+        unit = await run_in_threadpool(self._queries.get_unit, portal.access.units[filed.filer])
         office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
         filer, key = Actor(f"{SOURCE}/{unit.id}", PORTAL_NAME, (office,)), f"{SOURCE} {filed.number}"
         known = await run_in_threadpool(self._find_imported_nomination, unit, filed)
@@ -110,8 +110,8 @@ class PortalIntake(PeriodicTask):
                 with suppress(NothingChanged):  # the portal does not know yet that it was returned
                     await self._acts.perform_act(known.id, f"{key} {known.revision}", supplement)
                 return
-            propose = self._acts.openings.propose_nomination
-            await propose(filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"])
+            propose = self._acts.opener.propose_nomination
+            await propose(filer, key, candidature, filed.summary, papers, omitted_fields=["year", "round_id"])
         except (Unavailable, NotFound):
             raise
         except DomainError as refusal:
@@ -125,15 +125,15 @@ class PortalIntake(PeriodicTask):
 
     def _find_imported_nomination(self, unit: Unit, filed: FiledDossier) -> Nomination | None:
         query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSAL_TAGS))
-        for one in self._records.list_audit_entries(query, limit=MAX_PROPOSALS_SEARCHED).items:
+        for one in self._queries.list_audit_entries(query, limit=MAX_PROPOSALS_SEARCHED).items:
             if find_portal_number(one.entry) == filed.number:
-                return self._records.get_nomination(one.entry.chain.partition(":")[2])
+                return self._queries.get_nomination(one.entry.chain.partition(":")[2])
         return None
 
     def _download_and_store_papers(
         self, portal: PortalSession, filed: FiledDossier, filer: Actor
     ) -> tuple[DocumentReference, ...]:
-        papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
+        papers, upload_log, now = [], self._database.uploads, datetime.now(UTC)
         for name, kind, content in portal.download_dossier_files(filed):
             file = BytesIO(content), name, len(content)
             papers.append(store_upload(self._uploads, upload_log, *file, kind, filer.account_id, now))

@@ -19,6 +19,6 @@ def find_procedure_departures(
     if not visibility.is_provincial_staff:
         raise NotAuthorised(act="read_exceptions", roles=", ".join(CENTRAL_ROLES))
     if not visibility.everything:  # leave out what the reader sees through a unit of another province
-        unit_ids = tuple(sorted(database.records.list_unit_ids(visibility.province_ids)))
+        unit_ids = tuple(sorted(database.case_queries.list_unit_ids(visibility.province_ids)))
         visibility = Visibility(everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids)
     return database.exceptions.find_procedure_departures(replace(filters, visible_to=visibility), kinds)

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from api.features.reports.honours_service import HonourList
+from api.features.reports.honours_service import HonourIndex
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.web.routing import SnapshotRoute
@@ -26,7 +26,7 @@ def list_honours_by_year(
     """List awards by year, starting with those who have had none since the year `since`."""
     years = range(ctx.year - YEARS_SHOWN + 1, ctx.year + 1)
     since = since or years.start
-    listed = _build_honour_list(ctx, award_id, unit_id)
+    listed = _build_honour_index(ctx, award_id, unit_id)
     page = listed.read_page(cursor, PAGE_SIZE)
     waiting = (id_ for id_, last_year in listed.last_years.items() if last_year < since)
     lacking = set(filter(ctx.name_lookup.is_unit_active, waiting))
@@ -47,7 +47,7 @@ def list_honours_by_year(
 
 @router.get(".{kind}")
 def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
-    found = _build_honour_list(ctx, award_id, unit_id).read_page().items
+    found = _build_honour_index(ctx, award_id, unit_id).read_page().items
     years = sorted({year for one in found for year in one.awards})
     rows = (_build_awards_by_year_row(ctx, one, years) for one in found)
     return export_rows_as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
@@ -67,6 +67,6 @@ def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: 
     return (*who, *("; ".join(format_award(year, id_) for id_ in honoured.awards.get(year, ())) for year in years))
 
 
-def _build_honour_list(ctx: PageContext, award_id: str, unit_id: str) -> HonourList:
+def _build_honour_index(ctx: PageContext, award_id: str, unit_id: str) -> HonourIndex:
     database, rulebooks = ctx.container.database, ctx.container.rulebooks
-    return HonourList(database, rulebooks, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)
+    return HonourIndex(database, rulebooks, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

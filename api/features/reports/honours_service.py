@@ -21,7 +21,7 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import Rulebooks
 
 
-class HonourList:
+class HonourIndex:
     """Subjects with their awards, longest without this award (or any) first.
 
     Covers the given unit or the user's own units, with their people; otherwise every visible unit, even one without
@@ -43,12 +43,12 @@ class HonourList:
             visibility.record_unit_ids,
             award_id,
         )
-        province = database.records.get_province(get_user_province_id(database.records, actor, at))
+        province = database.case_queries.get_province(get_user_province_id(database.case_queries, actor, at))
         self._award_ids_by_name = {
             **database.rulebooks.get_former_award_names(province.standing_body_id),
             **index_awards_by_name(award for pack in rulebooks.in_force(province.id).packs() for award in pack.awards),
         }
-        units, today = database.records.get_unit_histories(), to_local_date(at)
+        units, today = database.case_queries.get_unit_histories(), to_local_date(at)
         unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
         self._unit_names = {one: units.get_history(one).name_on(today) for one in unit_ids}
         unrecorded = {
@@ -79,8 +79,8 @@ class HonourList:
     def _find_position(self, cursor: str) -> int:
         """Find where the cursor's subject stood, even if it has been honoured since."""
         last_year, position = parse_record_cursor(cursor, self._order)
-        wanted = self._build_sort_key(self._order[position], last_year)
-        return bisect_left(self._order, wanted, key=lambda one: self._build_sort_key(one, self.last_years[one.id]))
+        sort_key = self._build_sort_key(self._order[position], last_year)
+        return bisect_left(self._order, sort_key, key=lambda one: self._build_sort_key(one, self.last_years[one.id]))
 
     def _build_sort_key(self, subject: Subject, last_year: int) -> tuple[int, str, str]:
         return last_year, vietnamese_sort_key(self._unit_names.get(subject.id, subject.name)), subject.id

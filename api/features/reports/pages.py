@@ -71,7 +71,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         ),
         imported=_count_imported_awards(ctx, filters.year),
         reports=find_sole_readable_province(ctx) is not None,
-        behind=partial(_build_nomination_list_url, ctx, stage="honoured", year=filters.year),
+        behind=partial(_build_nomination_index_url, ctx, stage="honoured", year=filters.year),
     )
 
 
@@ -99,7 +99,7 @@ def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
 def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figures]:
     filters = ctx.parse_nomination_filter(ctx.query_params)
     ctx.on = filters.on
-    figures = ctx.container.records.compute_statistics(filters, ctx.as_of_time, ctx.open_award_years)
+    figures = ctx.container.case_queries.compute_statistics(filters, ctx.as_of_time, ctx.open_award_years)
     return replace(filters, year=figures.year), figures
 
 
@@ -139,7 +139,7 @@ def _build_honour_bars(
     return [
         Bar(
             name(key) if key else ctx.say("page.statistics.outside"),
-            _build_nomination_list_url(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
+            _build_nomination_index_url(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
             row.total(),
             tuple(_lay_out_bar_segments(list_award_segments(row), longest)),
         )
@@ -163,7 +163,7 @@ def _lay_out_bar_segments(
             start += length
 
 
-def _build_nomination_list_url(ctx: PageContext, **changes: object) -> str:
+def _build_nomination_index_url(ctx: PageContext, **changes: object) -> str:
     credited = "yes" if ctx.name_lookup.unit_histories.successions else ""
     return ctx.build_url_with_params("/nominations", credited=credited, **changes)
 
@@ -180,7 +180,7 @@ def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) 
             ("longer", "late", sum(one.longer for one in row)),
         )
         pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
-        url = _build_nomination_list_url(ctx, stage=name, only="open", order="waiting", year="")
+        url = _build_nomination_index_url(ctx, stage=name, only="open", order="waiting", year="")
         total, parts = sum(n for _, _, n in ages), tuple(_lay_out_bar_segments(pieces, longest))
         bars.append(Bar(ctx.get_label("stations", name), url, total, parts))
     return bars

@@ -2,7 +2,7 @@
 
 from fastapi import APIRouter
 
-from api.features.reports.honours_service import HonourList
+from api.features.reports.honours_service import HonourIndex
 from api.features.reports.prospects_service import list_nominable_subjects, list_prospects
 from api.routes.paging import OptionalPage
 from api.routes.query_params import CallerVisibility
@@ -38,9 +38,9 @@ def list_attainable_subject_awards(
     The year defaults to the first that is still open. Covers the given unit or the caller's own units, with their
     people; otherwise every visible unit. In a large unit, a page may be short or empty although more follow.
     """
-    units, today = database.records.get_unit_histories(), caller.today_in_vietnam
+    units, today = database.case_queries.get_unit_histories(), caller.today_in_vietnam
     unit_ids, with_people = select_units_to_search(visibility, caller.actor, units, unit_id, caller.at)
-    rules = rulebooks.in_force(get_user_province_id(database.records, caller.actor, caller.at))
+    rules = rulebooks.in_force(get_user_province_id(database.case_queries, caller.actor, caller.at))
     year = year or get_year_under_review(rules, today)
     finder = ProspectFinder(year, rules.select_rulebook_for_year(year), today)
     subjects = list_nominable_subjects(database, visibility, units, unit_ids, today, with_people=with_people)
@@ -66,5 +66,5 @@ def list_awards_by_year(
     Covers the given unit or the caller's own units, with their people; otherwise every visible
     unit.
     """
-    listed = HonourList(database, rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
+    listed = HonourIndex(database, rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
     return Listed.from_page(listed.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured))

@@ -7,7 +7,7 @@ from fastapi import APIRouter
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.schemas import STATISTICS
 from api.routes.query_params import AsOf, CallerProvince, CallerVisibility, YearOrDefault
-from api.web.container import AppContainer, RecordsDep, RulebooksDep
+from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.store import Figures, Timeliness
@@ -26,7 +26,7 @@ def get_statistics(
     visibility: CallerVisibility,
     province_id: CallerProvince,
     rulebooks: RulebooksDep,
-    records: RecordsDep,
+    queries: CaseQueriesDep,
     year: int = 0,
     bloc_id: str = "",
     unit_id: str = "",
@@ -43,7 +43,7 @@ def get_statistics(
     at = end_of_day(on) if on else datetime.now(UTC)
     today = to_local_date(at)
     open_years = () if on else rulebooks.in_force(province_id).list_open_award_years(today)
-    return records.compute_statistics(query, at, open_years)
+    return queries.compute_statistics(query, at, open_years)
 
 
 _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
@@ -52,10 +52,10 @@ _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAI
 
 @router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_TIMED))
 def get_timeliness_report(
-    year: YearOrDefault, visibility: CallerVisibility, records: RecordsDep, rulebooks: RulebooksDep
+    year: YearOrDefault, visibility: CallerVisibility, queries: CaseQueriesDep, rulebooks: RulebooksDep
 ) -> Timeliness:
     """Compare the year's latest 100 awards per type with their time limits; list the longest-waiting cases."""
-    return records.measure_timeliness(year, visibility, rulebooks.of)
+    return queries.measure_timeliness(year, visibility, rulebooks.of)
 
 
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)

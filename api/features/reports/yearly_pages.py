@@ -52,7 +52,7 @@ class FilledTable:
     def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
         return self.table.count_row_by_column(self.there, row)
 
-    def build_cell_list_url(self, row: TableLine, column: TableLine) -> str:
+    def build_cell_index_url(self, row: TableLine, column: TableLine) -> str:
         cell = YearlyTableCell(self.year, self.table, row, column)
         listed = "movements" if self.table.is_about_movements else "nominations"
         return f"/{listed}?counted={cell.cell_code}"
@@ -69,7 +69,7 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
             province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))
         )
     counted = NominationFilter(stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility)
-    return FilledTable(province, table, year, ctx.container.records.count_by_report_category(counted))
+    return FilledTable(province, table, year, ctx.container.case_queries.count_by_report_category(counted))
 
 
 @router.get("/{code}.xlsx")
@@ -86,7 +86,7 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
 
 @router.get("/{code}.pdf")
 def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
-    filled, sources = _compute_yearly_table(ctx, code), ctx.container.papers
+    filled, sources = _compute_yearly_table(ctx, code), ctx.container.paper_sources
     office = sources.office_of(filled.province.id)
     content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = start_of_day(ctx.today)

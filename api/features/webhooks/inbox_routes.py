@@ -107,20 +107,20 @@ router = APIRouter(prefix="/inbox", tags=["inbox"], route_class=JsonRoute)
         *(error for name in ROUTE_NAME_BY_EVENT_TYPE.values() for error in list_errors(_ROUTES[name])),
     ),
 )
-async def receive_cloud_event(told: AnyEvent, caller: SignedIn, acts: ActsDep) -> Receipt:
+async def receive_cloud_event(event: AnyEvent, caller: SignedIn, acts: ActsDep) -> Receipt:
     """Send an event, as an API client that holds the role which the act requires.
 
     Repeating the same `source` and `id` returns the same receipt. To strike a fact, give the `id`
     of the event that declared it.
     """
-    route = _ROUTES[ROUTE_NAME_BY_EVENT_TYPE[told.type]]
+    route = _ROUTES[ROUTE_NAME_BY_EVENT_TYPE[event.type]]
     _, path_params = _get_body_and_path_params(route)
-    kwargs = {name: getattr(told.data, name) for name in path_params}
+    kwargs = {name: getattr(event.data, name) for name in path_params}
     if "fact_id" in kwargs:
-        declared = build_update_id(caller.account.id, f"{told.source} {kwargs['fact_id']}")
+        declared = build_update_id(caller.account.id, f"{event.source} {kwargs['fact_id']}")
         kwargs["fact_id"] = derive_id_from_key(declared, "f")
-    api_client = replace(caller, told_by=told.source_and_id)
-    kwargs[route.dependant.body_params[0].name] = told.data
-    kwargs |= {"caller": api_client, "key": told.source_and_id, "acts": acts}
+    api_client = replace(caller, source_event=event.source_and_id)
+    kwargs[route.dependant.body_params[0].name] = event.data
+    kwargs |= {"caller": api_client, "key": event.source_and_id, "acts": acts}
     receipt: Receipt = await route.endpoint(**kwargs, response=Response())
     return receipt

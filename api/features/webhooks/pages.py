@@ -51,7 +51,7 @@ def show_webhook_subscription(subscription_id: str, ctx: SignedIn) -> Response:
         keys=list_webhook_public_keys(found, ctx.now),
         secrets=() if ctx.actor.is_unproved else list_hmac_secrets(receiver, cipher, ctx.now),
         unsent=ctx.container.database.subscriptions.list_undelivered_events(found.id, case, tag, cursor),
-        entries=ctx.container.records.list_chain_entries(found.chain),
+        entries=ctx.container.case_queries.list_chain_entries(found.chain),
         forms=build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
     )
 

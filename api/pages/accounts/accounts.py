@@ -103,7 +103,7 @@ STAFF_FILTERS: Mapping[str, Callable[[PersonRow], bool]] = {
 
 
 @router.get("")
-def show_staff_list(ctx: SignedIn) -> Response:
+def show_staff_index(ctx: SignedIn) -> Response:
     province_id = ctx.get_employing_province_id()
     found = ctx.container.database.people.list_province_staff(province_id)
     people = sorted(found, key=lambda one: vietnamese_sort_key(one.name, is_person=True))
@@ -144,7 +144,7 @@ def _build_assignable_role_options(ctx: PageContext) -> FormOptions:
 
 
 @router.post("/acts/admit_person")
-@form_route(show_staff_list)
+@form_route(show_staff_index)
 async def create_person_account(ctx: SignedIn, form: Form) -> AnyReceipt:
     request = parse_act_request(form, AdmitPerson, ctx.actor)
     request = await _confirm_holder_replacement(ctx, form, request, request.login)
@@ -200,7 +200,7 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
         is_own=person.id == ctx.actor.account_id,
         leaves=leaves,
         forms=build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], offers),
-        entries=ctx.container.records.list_chain_entries(person.chain),
+        entries=ctx.container.case_queries.list_chain_entries(person.chain),
     )
 
 
@@ -214,7 +214,7 @@ def _get_person_and_allowed_acts(ctx: PageContext, account_id: str) -> tuple[Per
 
 
 def _summarise_pending_tasks(ctx: PageContext, person: Person) -> tuple[str, ...]:
-    own = ctx.container.records.list_user_tasks(Actor(person.id, person.name), ctx.now)
+    own = ctx.container.case_queries.list_user_tasks(Actor(person.id, person.name), ctx.now)
     acts = Counter(task.act for task in own)
     summary = ", ".join(f"{ctx.get_label('act', act)} ({count})" for act, count in acts.items())
     return (ctx.say("page.people.waits", what=summary),) if summary else ()
@@ -237,7 +237,7 @@ def show_departure_page(account_id: str, ctx: SignedIn) -> Response:
     person, acts = _get_person_and_allowed_acts(ctx, account_id)
     check_visible(PersonAct.DISMISS in acts, "account", account_id)
     held = [one for one in person.list_unexpired_appointments(ctx.now) if not one.in_place_of]
-    waiting = ctx.container.records.list_user_tasks(ctx.container.database.accounts.get_actor(account_id), ctx.now)
+    waiting = ctx.container.case_queries.list_user_tasks(ctx.container.database.accounts.get_actor(account_id), ctx.now)
     own = {one.role: one for one in held}
     # Counts only: a task's title names a nominee, whom the administrator may not read.
     tasks: defaultdict[Appointment | None, Counter[str]] = defaultdict(Counter)
@@ -298,9 +298,9 @@ def show_own_account(ctx: SignedIn) -> Response:
         if _has_role_allowing_stand_in(person, ctx)
         else [],
         keys=ctx.container.database.passkeys.list_passkeys(account_id),
-        wish=ctx.container.database.letters.find_preferences(account_id),
-        letter=next(iter(ctx.container.database.letters.list_sent_emails(account_id)), None),
-        told=ctx.build_select_options("told", EmailTopic),
+        preferences=ctx.container.database.emails.find_preferences(account_id),
+        last_email=next(iter(ctx.container.database.emails.list_sent_emails(account_id)), None),
+        topics=ctx.build_select_options("told", EmailTopic),
         rhythms=ctx.build_select_options("rhythm", EmailFrequency),
     )
 
@@ -314,14 +314,14 @@ def download_own_data(ctx: SignedIn) -> Response:
 
 def _collect_own_personal_data(ctx: PageContext) -> dict[str, object]:
     database, account_id = ctx.container.database, ctx.actor.account_id
-    own_acts = partial(database.records.list_audit_entries, HistoryFilter(account_id=account_id))
+    own_acts = partial(database.case_queries.list_audit_entries, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.get_person(account_id),
         "sessions": database.credentials.list_open_sessions(account_id, read_session_secret(ctx.request), ctx.now),
         "tokens": database.credentials.list_api_tokens(account_id),
         "passkeys": [(one.name, one.created_at, one.used_at) for one in database.passkeys.list_passkeys(account_id)],
-        "letters_to": database.letters.find_preferences(account_id),
-        "letters": database.letters.list_sent_emails(account_id),
+        "letters_to": database.emails.find_preferences(account_id),
+        "letters": database.emails.list_sent_emails(account_id),
         "kept_pages": ctx.sidebar_data.links,
         "drafts": ctx.saved_form_drafts,
         "acts": [one for page in iterate_pages(own_acts) for one in page],
@@ -367,7 +367,7 @@ def save_email_preferences(ctx: SignedIn, form: Form) -> None:
         raise FormError("address_unreadable", "address", given=address)
     rhythms = {one.value: form.parse_choice(one.value, EmailFrequency) for one in EmailTopic}
     preferences = EmailPreferences(ctx.actor.account_id, address, ctx.language, ctx.now, **rhythms)
-    ctx.container.database.letters.save_preferences(preferences)
+    ctx.container.database.emails.save_preferences(preferences)
 
 
 @own_router.post("/account/tokens/{token_id}/end")

@@ -28,7 +28,7 @@ def list_certificates(ctx: SignedIn) -> Response:
         raise HTTPException(404)
     bound = ctx.container.database.certificates.all_bound(province_id)
     holders, condition = list_signers_and_seal_holder(ctx, province_id), ctx.container.health
-    is_fetching = ctx.container.papers.office_of.get_document_settings(province_id).fetches_revocations
+    is_fetching = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
     return ctx.render_page(
         "province/certificates.html",
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),

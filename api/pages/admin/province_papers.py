@@ -56,7 +56,7 @@ from suyton.domain.units.province_settings import (
     DropTemplate,
     EnterOffice,
     HandOver,
-    OnCentre,
+    OnProvinceSettings,
     ShareRegister,
     UseTemplate,
     format_letterhead_setting,
@@ -90,7 +90,7 @@ class PaperSettingsTab(StrEnum):
 
 @router.get("/{province_id}/office")
 def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
-    offices = ctx.container.papers.office_of
+    offices = ctx.container.paper_sources.office_of
     defaults = offices.get_default_office(province_id)
     return render_province_tab(
         ctx,
@@ -107,7 +107,7 @@ def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/{province_id}/templates")
 def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
-    sources = ctx.container.papers
+    sources = ctx.container.paper_sources
     own = sources.office_of.get_document_settings(province_id).templates
     acts = list_allowed_province_acts(ctx, province_id)
     drafts = ctx.build_select_options("draft", DraftPaper)
@@ -115,7 +115,7 @@ def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
         UseTemplate: FormOptions({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
         DropTemplate: FormOptions({"draft": [one for one in drafts if one[0] in own]}),
     }
-    offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
+    offered: list[type[OnProvinceSettings]] = [UseTemplate, *([DropTemplate] if own else [])]
     return render_province_tab(
         ctx,
         province_id,
@@ -131,10 +131,10 @@ def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/{province_id}/numbers")
 def list_number_series(province_id: str, ctx: SignedIn) -> Response:
-    symbols = ctx.container.papers.office_of(province_id).number_series_symbols
-    given = ctx.container.database.centres.peek_next_numbers(province_id, ctx.paper_numbering_year, symbols)
+    symbols = ctx.container.paper_sources.office_of(province_id).number_series_symbols
+    given = ctx.container.database.province_settings.peek_next_numbers(province_id, ctx.paper_numbering_year, symbols)
     may = ContinueNumbers.act in list_allowed_province_acts(ctx, province_id)
-    is_shared = ctx.container.papers.office_of.get_document_settings(province_id).is_register_shared
+    is_shared = ctx.container.paper_sources.office_of.get_document_settings(province_id).is_register_shared
     offers: FormOptionsByRequest = {
         ContinueNumbers: FormOptions({"symbol": [(one, one) for one in symbols]}),
         ShareRegister: FormOptions(defaults={"is_shared": is_shared}),
@@ -150,7 +150,7 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/{province_id}/signing")
 def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
-    policy = ctx.container.papers.office_of.get_document_settings(province_id).signing
+    policy = ctx.container.paper_sources.office_of.get_document_settings(province_id).signing
     return render_province_tab(
         ctx,
         province_id,
@@ -165,8 +165,10 @@ def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
 def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
     check_archive_access(ctx, province_id)
     container, year_param = ctx.container, ctx.get_form_or_query_value("year")
-    handovers = container.database.centres.list_archive_handovers(province_id)
-    known = container.records.get_visible_year_range(container.records.get_provincial_staff_visibility(province_id))
+    handovers = container.database.province_settings.list_archive_handovers(province_id)
+    known = container.case_queries.get_visible_year_range(
+        container.case_queries.get_provincial_staff_visibility(province_id)
+    )
     years = range(known.start, ctx.paper_numbering_year) if known else range(0)
     of_year = partial(list_awaiting_handover, container.database, container.rulebooks, province_id, today=ctx.today)
     # Default to the oldest year that has dossiers to hand over, and no handover yet.
@@ -197,20 +199,20 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/papers/{kind}")
 def show_sample_paper_pdf(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
     check_province_staff(ctx, province_id)
-    paper = render_sample_pdf(ctx.container.papers, province_id, kind, ctx.now)
+    paper = render_sample_pdf(ctx.container.paper_sources, province_id, kind, ctx.now)
     return build_paper_or_page_response(paper, page)
 
 
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_word_document(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    return build_paper_or_page_response(render_sample_docx(ctx.container.papers, province_id, draft, ctx.now))
+    return build_paper_or_page_response(render_sample_docx(ctx.container.paper_sources, province_id, draft, ctx.now))
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_word_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    return build_paper_or_page_response(get_word_template(ctx.container.papers, draft, province_id))
+    return build_paper_or_page_response(get_word_template(ctx.container.paper_sources, draft, province_id))
 
 
 @router.post("/{province_id}/{part}/acts/{name}")
@@ -235,14 +237,14 @@ def _describe_legal_basis(ctx: PageContext, basis: LegalBasis) -> str:
 
 
 def _get_current_letterhead(ctx: PageContext, province_id: str) -> OwnOffice:
-    offices = ctx.container.papers.office_of
+    offices = ctx.container.paper_sources.office_of
     own = offices.get_document_settings(province_id).office
     return replace(offices(province_id).overridable_details, left_out=own.left_out, bases=own.bases)
 
 
 def _read_letterhead_form(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
     """Parse the letterhead form, keeping only values that override the defaults; raise FormErrors if invalid."""
-    offices = ctx.container.papers.office_of
+    offices = ctx.container.paper_sources.office_of
     typed = parse_act_request(form, EnterOffice, ctx.actor).with_input_hash()
     own = typed.extract_overrides(
         offices.get_default_office(province_id).overridable_details,
@@ -260,7 +262,7 @@ async def _submit_letterhead_changes(ctx: PageContext, province_id: str, form: F
 
 def _review_letterhead_changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
     """Build the review of the changed fields; raise if papers could not be rendered with them."""
-    sources = ctx.container.papers
+    sources = ctx.container.paper_sources
     check_province_staff(ctx, province_id)
     render_letterhead_samples(sources, province_id, request, ctx.now)
     after = sources.office_of.get_default_office(province_id).apply_province_overrides(request)
@@ -277,10 +279,10 @@ def _review_letterhead_changes(ctx: PageContext, province_id: str, request: Ente
 def _render_letterhead_previews(
     ctx: PageContext, province_id: str, refusal: RedisplayedForm
 ) -> Mapping[DocumentKind, PdfPreview]:
-    if refusal.review is None or not refusal.review.said:
+    if refusal.review is None or not refusal.review.rows:
         return {}
     request = _read_letterhead_form(ctx, province_id, refusal.form)
-    pdfs = render_letterhead_samples(ctx.container.papers, province_id, request, ctx.now)
+    pdfs = render_letterhead_samples(ctx.container.paper_sources, province_id, request, ctx.now)
     return {kind: build_inline_preview(pdf) for kind, pdf in pdfs.items()}
 
 

@@ -30,7 +30,7 @@ from suyton.domain.units.province_settings import (
     DropFile,
     EnterAuthority,
     FetchRevocations,
-    OnCentre,
+    OnProvinceSettings,
     ShiftPrint,
     UsePicture,
 )
@@ -47,7 +47,7 @@ _ACTS = (FetchRevocations, UsePicture, DropFile)
 def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
     acts = list_allowed_province_acts(ctx, province_id)
-    own = ctx.container.papers.office_of.get_document_settings(province_id)
+    own = ctx.container.paper_sources.office_of.get_document_settings(province_id)
     holders = list_signers_and_seal_holder(ctx, province_id)
     pictured = {signature_picture_path(one): name for one, name in holders.items()}
     named = [
@@ -63,7 +63,7 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
         ),
         DropFile: FormOptions({"place": named}),
     }
-    offered: list[type[OnCentre]] = [one for one in _ACTS if one.act in acts]
+    offered: list[type[OnProvinceSettings]] = [one for one in _ACTS if one.act in acts]
     return render_province_tab(
         ctx,
         province_id,
@@ -100,7 +100,7 @@ async def submit_ca_or_signature_image_act(province_id: str, name: str, ctx: Sig
 @router.get("/{province_id}/print")
 def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    office = ctx.container.papers.office_of(province_id)
+    office = ctx.container.paper_sources.office_of(province_id)
     awards = {one.id: one for one in ctx.container.rulebooks.in_force(province_id).packs()[-1].awards}
     printed = [
         (id_, ctx.get_label("award", id_))
@@ -129,7 +129,7 @@ def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/print/papers/test")
 def show_print_test_page(province_id: str, award_id: str, ctx: SignedIn, page: int = 0) -> Response:
     check_province_staff(ctx, province_id)
-    paper = render_print_alignment_page(ctx.container.papers, province_id, award_id, ctx.now)
+    paper = render_print_alignment_page(ctx.container.paper_sources, province_id, award_id, ctx.now)
     return build_paper_or_page_response(paper, page)
 
 

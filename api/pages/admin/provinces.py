@@ -36,7 +36,7 @@ from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import Province
-from suyton.domain.units.province_procedure import OFFICE_ENTERED, PROCEDURE, CentreAct, CentreStage
+from suyton.domain.units.province_procedure import OFFICE_ENTERED, PROCEDURE, ProvinceAct, ProvinceStage
 from suyton.domain.units.province_settings import (
     PASSKEY_ROLES,
     REQUIRED_ROLES,
@@ -74,7 +74,7 @@ async def create_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
 class SetupChecklistItem:
     name: str
     is_done: bool
-    said: str
+    text: str
     address: str
     held: tuple[tuple[Role, str], ...] = ()
     """The required offices, each with the names of its holders."""
@@ -85,19 +85,19 @@ def render_setup_checklist(ctx: PageContext) -> Response:
     province = ctx.name_lookup.provinces_by_id[province_id]
     items = list(_list_setup_items(ctx, province, ctx.container.database.people.list_province_staff(province_id)))
     done = sum(one.is_done for one in items)
-    todos = ctx.container.records.list_todos(ctx.actor, ctx.now)
+    todos = ctx.container.case_queries.list_todos(ctx.actor, ctx.now)
     return ctx.render_page("province/set_up.html", province=province, parts=items, done=done, todos=todos)
 
 
 def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Person]) -> Iterator[SetupChecklistItem]:
-    say, records, year = ctx.say, ctx.container.records, choose_year_to_plan(ctx)
+    say, queries, year = ctx.say, ctx.container.case_queries, choose_year_to_plan(ctx)
     yield SetupChecklistItem("province", True, province.standing_body_name, f"/provinces/{province.id}")
 
-    units = {one for one in records.list_unit_ids([province.id]) if ctx.name_lookup.is_unit_active(one)}
+    units = {one for one in queries.list_unit_ids([province.id]) if ctx.name_lookup.is_unit_active(one)}
     text = say("page.set_up.units", count=len(units)) if units else say("page.set_up.no_units")
     yield SetupChecklistItem("units", bool(units), text, "/units")
 
-    blocs = {one.id for one in records.list_blocs() if one.province_id == province.id}
+    blocs = {one.id for one in queries.list_blocs() if one.province_id == province.id}
     planned = {one.bloc_id for one in ctx.container.database.units.list_bloc_years() if one.year >= year}
     text = say("page.set_up.blocs", count=len(blocs)) if blocs else say("page.set_up.no_blocs")
     if idle := blocs - planned:
@@ -121,7 +121,7 @@ def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Per
 
 
 def _list_signing_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
-    say, policy = ctx.say, ctx.container.papers.office_of.get_document_settings(province.id).signing
+    say, policy = ctx.say, ctx.container.paper_sources.office_of.get_document_settings(province.id).signing
     is_chosen = policy.chosen_at is not None
     text = ctx.get_label("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
     yield SetupChecklistItem("signing_mode", is_chosen, text, f"/provinces/{province.id}/signing")
@@ -152,7 +152,7 @@ def _has_certificate_been_used(ctx: PageContext, bound: BoundCertificate) -> boo
     signed = HistoryFilter(
         account_id="" if bound.is_seal else bound.holder, tag=ISSUED if bound.is_seal else SIGNED, since=bound.bound_at
     )
-    return bound.tried_at is not None or bool(ctx.container.records.list_audit_entries(signed, "", 1).items)
+    return bound.tried_at is not None or bool(ctx.container.case_queries.list_audit_entries(signed, "", 1).items)
 
 
 def _build_trusted_ca_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
@@ -193,12 +193,12 @@ def _build_rules_setup_item(ctx: PageContext, province: Province, bloc_ids: set[
 
 
 def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
-    say, here, centres = ctx.say, f"/provinces/{province.id}", ctx.container.database.centres
+    say, here, centres = ctx.say, f"/provinces/{province.id}", ctx.container.database.province_settings
     _, own = centres.find_province_and_settings(province.id)
-    has_file = ctx.container.papers.office_of.has_office_file(province.id)
+    has_file = ctx.container.paper_sources.office_of.has_office_file(province.id)
     text = say("page.set_up.from_file" if has_file else "page.set_up.no_office")
     confirmed = HistoryFilter(chain=f"province:{province.id}", tag=OFFICE_ENTERED)
-    is_entered = bool(ctx.container.records.list_audit_entries(confirmed, "", 1).items)
+    is_entered = bool(ctx.container.case_queries.list_audit_entries(confirmed, "", 1).items)
     if is_entered:
         text = say("page.set_up.office")
     yield SetupChecklistItem("office", has_file or is_entered, text, f"{here}/office")
@@ -207,7 +207,7 @@ def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[Se
     text = say("page.set_up.templates", count=count) if count else say("page.set_up.no_templates")
     yield SetupChecklistItem("templates", True, text, f"{here}/templates")
 
-    symbol = ctx.container.papers.office_of(province.id).number_series_symbols[0]
+    symbol = ctx.container.paper_sources.office_of(province.id).number_series_symbols[0]
     following = centres.peek_next_numbers(province.id, ctx.paper_numbering_year, [symbol])[symbol]
     is_begun = centres.has_begun_numbering(province.id)
     text = say("page.set_up.numbers", next=format_decision_number(following, symbol))
@@ -223,7 +223,7 @@ def _build_rounds_setup_item(ctx: PageContext, bloc_ids: set[str], people: Itera
         for one in ctx.container.database.units.list_bloc_years()
         if one.year in ctx.open_award_years and one.bloc_id in bloc_ids
     }
-    begun = ctx.container.records.find_rounds_by_id(build_round_id(bloc, year) for year, bloc in led)
+    begun = ctx.container.case_queries.find_rounds_by_id(build_round_id(bloc, year) for year, bloc in led)
     idle = sorted(one for one in led if build_round_id(one[1], one[0]) not in begun)
     if not idle:
         counted = Counter(one.year for one in begun.values())
@@ -330,7 +330,7 @@ def show_province_council_tab(province_id: str, ctx: SignedIn) -> Response:
         "council",
         council=council,
         forms=build_fillable_act_forms(ctx, offered, {SeatCouncil: offer, DemandKeys: keys}),
-        entries=ctx.container.records.list_chain_entries(f"province:{province_id}"),
+        entries=ctx.container.case_queries.list_chain_entries(f"province:{province_id}"),
     )
 
 
@@ -345,8 +345,8 @@ def check_archive_access(ctx: PageContext, province_id: str) -> None:
     check_visible(known and ctx.visibility.can_read_whole_province(province_id), "province", province_id)
 
 
-def list_allowed_province_acts(ctx: PageContext, province_id: str) -> tuple[CentreAct, ...]:
-    return PROCEDURE.open_acts(CentreStage.STANDING, ctx.actor, build_role_scopes(province_id), ctx.now)
+def list_allowed_province_acts(ctx: PageContext, province_id: str) -> tuple[ProvinceAct, ...]:
+    return PROCEDURE.open_acts(ProvinceStage.STANDING, ctx.actor, build_role_scopes(province_id), ctx.now)
 
 
 def render_province_tab(ctx: PageContext, province_id: str, tab: str, **facts: Any) -> Response:

@@ -56,7 +56,7 @@ RECENT_CHANGES_SHOWN = 5
 @router.get("")
 def list_rule_packs(ctx: SignedIn) -> Response:
     own = ctx.container.database.rulebooks.get_province_rules(ctx.province_id)
-    entries = ctx.container.records.list_chain_entries(f"province:{ctx.province_id}") if own.edition else ()
+    entries = ctx.container.case_queries.list_chain_entries(f"province:{ctx.province_id}") if own.edition else ()
     edition = _get_current_rule_pack_edition(ctx)
     _, rulebook = ctx.container.rulebooks.read(ctx.province_id, edition.id)
     return ctx.render_page(
@@ -95,7 +95,7 @@ def _index_provisions_by_path(ctx: PageContext, edition: Edition) -> dict[str, S
 
 
 def _list_bloc_ids(ctx: PageContext) -> Collection[str]:
-    return ctx.container.records.list_administered_blocs(ctx.province_id)
+    return ctx.container.case_queries.list_administered_blocs(ctx.province_id)
 
 
 def _may_set_rules(ctx: PageContext) -> bool:
@@ -269,7 +269,7 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
         return await ctx.container.acts.perform_act(province_id, form.idempotency_key, request)
 
     def render_review_or_form() -> Response:
-        if ctx.refusal and (review := ctx.refusal.review) and review.said:
+        if ctx.refusal and (review := ctx.refusal.review) and review.rows:
             is_wage = any(one.path.startswith(BASE_WAGE_RULE) for one in review.details)
             follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
             new_name = ctx.get_form_or_query_value("name_vi")

@@ -62,7 +62,7 @@ def list_signing_assignments(ctx: SignedIn) -> Response:
     return ctx.render_page(
         "unit/assignments.html",
         assignments=assignments,
-        laid_before={
+        drafts_by_signer={
             one.signer_id: _list_drafts_awaiting_signer(ctx, one.signer_id)
             for one in assignments
             if one.id in ending and one.is_live(ctx.now)
@@ -81,9 +81,9 @@ def _list_provinces_allowing_paper_delegation(ctx: PageContext) -> tuple[str, ..
 
 def _list_drafts_awaiting_signer(ctx: PageContext, signer_id: str) -> list[str]:
     signer = ctx.container.database.accounts.get_actor(signer_id)
-    tasks = ctx.container.records.list_user_tasks(signer, ctx.now)
+    tasks = ctx.container.case_queries.list_user_tasks(signer, ctx.now)
     ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
-    return [*map(ctx.format_decision_by_recipient, ctx.container.records.find_decisions_by_id(ids).values())]
+    return [*map(ctx.format_decision_by_recipient, ctx.container.case_queries.find_decisions_by_id(ids).values())]
 
 
 def _list_vice_chairman_options(ctx: PageContext, province_ids: tuple[str, ...]) -> Options:
@@ -128,7 +128,7 @@ router = APIRouter(prefix="/units", route_class=SnapshotRoute)
 
 
 @dataclass(frozen=True)
-class UnitListRow:
+class UnitIndexRow:
     id: str
     name: str
     before: tuple[str, ...]
@@ -191,25 +191,25 @@ async def set_unit_kinds(ctx: SignedIn, form: Form) -> AnyReceipt | None:
     return receipt
 
 
-def _build_unit_row(ctx: PageContext, unit: UnitHistory, bloc: BlocYear | None) -> UnitListRow:
+def _build_unit_row(ctx: PageContext, unit: UnitHistory, bloc: BlocYear | None) -> UnitIndexRow:
     day = ctx.on or ctx.today
     name, later = unit.name_on(day), (one.name for one in unit.names if one.valid_from <= day)
     before = tuple(one for one in dict.fromkeys((unit.founding_name, *later)) if one != name)
-    return UnitListRow(unit.unit_id, name, before, unit.is_active_on(day), unit.kind, bloc)
+    return UnitIndexRow(unit.unit_id, name, before, unit.is_active_on(day), unit.kind, bloc)
 
 
 @router.get("/{unit_id}")
 def show_unit(unit_id: str, ctx: SignedIn) -> Response:
     units = ctx.name_lookup.unit_histories
     unit = units.get_history(unit_id)
-    province = ctx.container.records.get_province_of_unit(unit_id)
+    province = ctx.container.case_queries.get_province_of_unit(unit_id)
     where = build_role_scopes(province.standing_body_id, province.id)
     return ctx.render_page(
         "unit/page.html",
         unit=unit,
         may_read=may_read_unit_data(ctx.visibility, unit_id),
         blocs=[year for year in ctx.container.database.units.list_bloc_years() if unit_id in year.member_unit_ids],
-        cases=ctx.container.records.list_nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
+        cases=ctx.container.case_queries.list_nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
         joined=[one.unit_id for one in units.list_units_merged_into(unit_id)],
         children=[child.unit_id for child in units.by_id.values() if child.parent_id == unit_id],
         parents=[
@@ -217,7 +217,7 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
         ],
         acts=PROCEDURE.open_acts(get_unit_stage(unit), ctx.actor, where, ctx.now),
         others=[one.unit_id for one in units.by_id.values() if one.unit_id != unit_id and one.is_active_on(ctx.today)],
-        entries=ctx.container.records.list_chain_entries(format_unit_chain_name(unit_id)),
+        entries=ctx.container.case_queries.list_chain_entries(format_unit_chain_name(unit_id)),
         kinds=list_unit_kind_options(ctx),
         kind=unit.kind or guess_unit_kind(unit.name_on(ctx.today)) or "",
     )

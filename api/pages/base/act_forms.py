@@ -173,13 +173,13 @@ def build_act_form(
 def _describe_act_to_be_undone(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
     if request_class.act not in STATE_RESTORING_ACTS or not ctx.case_chain:
         return []
-    last = ctx.container.database.watching.find_entries_by_sequence({(ctx.case_chain, ctx.seen_revision)}).values()
+    last = ctx.container.database.changes.find_entries_by_sequence({(ctx.case_chain, ctx.seen_revision)}).values()
     return [ctx.say("page.undoes", by=one.account_name, **ctx.format_entry_act_and_time(one)) for one in last]
 
 
 def list_recent_reasons(ctx: PageContext, request_class: type[Request[Any]]) -> tuple[str, ...]:
     tags = {row.tag for row in request_class.procedure.transitions if row.act is request_class.act}
-    return ctx.container.database.personal.list_recent_reasons(ctx.actor.account_id, tags)
+    return ctx.container.database.user_data.list_recent_reasons(ctx.actor.account_id, tags)
 
 
 def _find_next_task_url(ctx: PageContext, request_class: type[Request[Any]]) -> str:
@@ -355,14 +355,14 @@ def find_expected_revision(ctx: PageContext, chain: str, seen_revision: int | No
     if seen_revision is None:
         return None
     return advance_past_automatic_entries(
-        seen_revision, ctx.container.database.watching.list_entries_after(chain, seen_revision)
+        seen_revision, ctx.container.database.changes.list_entries_after(chain, seen_revision)
     )
 
 
 def _describe_next_stage_and_notice(ctx: PageContext, case: str, request: Request[Any]) -> ActEffects:
     """Build the rows of an act's review page; raise DomainError if the act is refused."""
     case_type, _, subject = case.partition(":")
-    state = getattr(ctx.container.records, f"get_{case_type}")(subject)
+    state = getattr(ctx.container.case_queries, f"get_{case_type}")(subject)
     stage = request.require_permission(state, ctx.now).transition.to
     ctx.seen_revision = min(ctx.seen_revision, state.revision)  # the review names the revision that it describes
     after = ctx.get_label("stage.office", stage or state.stage)

@@ -84,7 +84,7 @@ def show_bulk_act_review(
     if waiting_in:
         ids += _list_nomination_ids_awaiting_act(ctx, act, waiting_in)
     if of:
-        ids += ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, of).done_case_ids
+        ids += ctx.container.database.user_data.get_bulk_act(ctx.actor.account_id, of).done_case_ids
     if not ids or act not in {*REQUESTS, *ACTS_WITH_OWN_PAGE}:
         return RedirectResponse(to_safe_local_path(back), 303)
     if act in ACTS_WITH_OWN_PAGE:
@@ -102,7 +102,9 @@ def _list_nomination_ids_awaiting_act(ctx: PageContext, act: str, scope_id: str)
 def _encode_cases_as_query(ctx: PageContext, act: str, ids: list[str]) -> str:
     """Encode the case ids as a query string; for a draft decision, add their award if they share one."""
     params = [("nomination_id", one) for one in ids]
-    awards = {one.award_id for one in ctx.container.records.find_nomination_rows_by_id(ids, ctx.visibility).values()}
+    awards = {
+        one.award_id for one in ctx.container.case_queries.find_nomination_rows_by_id(ids, ctx.visibility).values()
+    }
     if act == "draft" and len(awards) == 1:
         params = [("award_id", awards.pop()), *params]
     return urlencode(params)
@@ -119,7 +121,7 @@ class ChosenCase:
 
 
 def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, undone_bulk_id: str = "") -> Response:
-    found = ctx.container.records.find_nominations_by_id(ids[:MAX_BULK_CASES])
+    found = ctx.container.case_queries.find_nominations_by_id(ids[:MAX_BULK_CASES])
     cases = [found[one] for one in ids[:MAX_BULK_CASES] if one in found]
     cases = [one for one in cases if may_read_nomination(ctx.visibility, one)]
     is_undo = act == of_nomination.TakeBack.act
@@ -150,7 +152,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
 
 def _find_cases_too_late_to_undo(ctx: PageContext, cases: Sequence[Nomination], bulk_act_id: str) -> dict[str, str]:
     """Map each case whose last act is not from this bulk act to a refusal message."""
-    last = ctx.container.database.watching.find_entries_by_sequence({(one.chain, one.revision) for one in cases})
+    last = ctx.container.database.changes.find_entries_by_sequence({(one.chain, one.revision) for one in cases})
     of_batch = build_update_id(ctx.actor.account_id, f"{bulk_act_id}:")
     return {
         one.id: ctx.format_domain_error(ActedOnSince())
@@ -227,7 +229,7 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
 
 def _raise_if_appraisal_needs_remark(ctx: PageContext, ids: tuple[str, ...]) -> None:
     """Raise `FormError` if any of the cases can pass appraisal only with a remark."""
-    found = ctx.container.records.find_nominations_by_id(ids).values()
+    found = ctx.container.case_queries.find_nominations_by_id(ids).values()
     if any(_dry_run_act(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormError("missing", "remark")
 
@@ -253,7 +255,7 @@ async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
     ticked = tuple(dict.fromkeys(form.get_all_values("nomination_id")))
     if len(ticked) > MAX_BULK_CASES:
         raise FormError("too_many_ticked", most=str(MAX_BULK_CASES))
-    visible = await run_in_threadpool(ctx.container.records.find_nomination_rows_by_id, ticked, ctx.visibility)
+    visible = await run_in_threadpool(ctx.container.case_queries.find_nomination_rows_by_id, ticked, ctx.visibility)
     ids = tuple(one for one in ticked if one in visible)
     if not ids:
         raise FormError("no_case_ticked")
@@ -271,7 +273,7 @@ async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
         await run_in_threadpool(_raise_if_appraisal_needs_remark, ctx, ids)
     requests = split_request_by_agency(form, request)
     seen_at = {one: _read_seen_revision(form, one) for one in ids}
-    await ctx.container.many_acts.start_bulk_act(
+    await ctx.container.bulk_acts.start_bulk_act(
         many, lambda case_id, key: submit_acts_in_order(ctx, case_id, key, requests, seen_at[case_id])
     )
     return many
@@ -279,14 +281,14 @@ async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
 
 @router.get("/{many_id}")
 def show_bulk_act_results(many_id: str, ctx: SignedIn) -> Response:
-    many = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, many_id)
+    many = ctx.container.database.user_data.get_bulk_act(ctx.actor.account_id, many_id)
     under_way = many.is_running(ctx.now)
     again = () if under_way else (*many.refused_case_ids, *many.pending_case_ids)
     return ctx.render_page(
         "nomination/many_done.html",
         many=many,
         under_way=under_way,
-        cases=ctx.container.records.find_nomination_rows_by_id(many.case_ids, ctx.visibility),
+        cases=ctx.container.case_queries.find_nomination_rows_by_id(many.case_ids, ctx.visibility),
         again=f"{many.back}&again={many.id}" if many.papers else _add_selection_to_url(many.back, again),
         taking_back=_build_bulk_undo_url(many) if not under_way else "",
         refresh=REFRESH_SECONDS if under_way else 0,

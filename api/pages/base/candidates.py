@@ -41,11 +41,11 @@ def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -
 
 
 def build_candidate_profiles(ctx: PageContext, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
-    records, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases)
-    rounds = records.find_rounds_by_id({one.round_id for one in cases})
+    queries, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases)
+    rounds = queries.find_rounds_by_id({one.round_id for one in cases})
     profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id), summaries[one.id]) for one in cases}
     lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}
-    labels = records.label_nominees(lines)
+    labels = queries.label_nominees(lines)
     return {id_: replace(one, distinction=labels[id_].removeprefix(lines[id_])) for id_, one in profiles.items()}
 
 

@@ -22,7 +22,7 @@ class ProgressStep:
 
     name: str
     standing: StepStatus
-    said: str = ""
+    text: str = ""
     """A formatted date or deadline."""
     is_late: bool = False
 

@@ -35,7 +35,7 @@ class CaseTitles:
         self._words = formatter
         self._visibility = visibility
         every = set(map(_get_titled_chain, chains))
-        self._found = formatter.container.records.find_case_titles_and_facts(
+        self._found = formatter.container.case_queries.find_case_titles_and_facts(
             {*every, *map(_get_ballot_owner_chain, every)}, visibility
         )
 

@@ -114,12 +114,12 @@ class PageContext(PageFormatter):
     @cached_property
     def visibility(self) -> Visibility:
         provinces = self.name_lookup.provinces_by_id.values
-        return compute_visibility(self.container.records, self.actor, self.now, provinces)
+        return compute_visibility(self.container.case_queries, self.actor, self.now, provinces)
 
     @cached_property
     def province_id(self) -> str:
         provinces = self.name_lookup.provinces_by_id.values()
-        return get_user_province_id(self.container.records, self.actor, self.now, provinces)
+        return get_user_province_id(self.container.case_queries, self.actor, self.now, provinces)
 
     @cached_property
     def rules_in_force(self) -> RulesInForce:
@@ -146,7 +146,7 @@ class PageContext(PageFormatter):
     @cached_property
     def seen_revision(self) -> int:
         """The number of audit entries of this page's case; forms and JavaScript send it back."""
-        return self.container.database.watching.get_chain_lengths([self.case_chain]).get(self.case_chain, 0)
+        return self.container.database.changes.get_chain_lengths([self.case_chain]).get(self.case_chain, 0)
 
     @property
     def current_url(self) -> str:
@@ -178,7 +178,7 @@ class PageContext(PageFormatter):
 
     @property
     def queries_as_of_day(self) -> CaseQueries:
-        return self.container.records.with_past_day(self.on)
+        return self.container.case_queries.with_past_day(self.on)
 
     def get_visible_round(self, round_id: str) -> BlocRound:
         round_ = get_visible_round(self.queries_as_of_day, self.visibility, round_id)
@@ -225,7 +225,7 @@ class PageContext(PageFormatter):
         return tuple(filter(allows_act, self.name_lookup.provinces_by_id.values()))
 
     def find_first_snapshot_day(self, chain: str) -> date | None:
-        return self.container.records.find_first_snapshot_day(chain)
+        return self.container.case_queries.find_first_snapshot_day(chain)
 
     @property
     def actor_for_forms(self) -> Actor:
@@ -238,12 +238,12 @@ class PageContext(PageFormatter):
 
     @cached_property
     def user_tasks(self) -> tuple[Task, ...]:
-        return self.container.records.list_user_tasks(self.actor, self.now)
+        return self.container.case_queries.list_user_tasks(self.actor, self.now)
 
     def list_tasks_for_same_acts(self, *cases: str) -> tuple[Task, ...]:
         """List and cache the user's tasks on these cases or for the same acts; all tasks may be thousands."""
         if cases not in self._near:
-            self._near[cases] = self.container.records.list_tasks_for_same_acts(cases, self.actor, self.now)
+            self._near[cases] = self.container.case_queries.list_tasks_for_same_acts(cases, self.actor, self.now)
         return self._near[cases]
 
     @cached_property
@@ -253,7 +253,7 @@ class PageContext(PageFormatter):
             pieces = {one.piece: one.subject.partition(":")[0] for one in self.user_tasks}
             waiting = Counter(pieces.values())
         else:
-            found = self.container.records.count_tasks_by_case_type(self.actor, self.now)
+            found = self.container.case_queries.count_tasks_by_case_type(self.actor, self.now)
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
         return build_menu(self.actor, waiting, self.now)
 
@@ -272,7 +272,7 @@ class PageContext(PageFormatter):
 
     @cached_property
     def sidebar_data(self) -> Sidebar:
-        return self.container.database.personal.read_bookmarks_and_unseen_count(self.actor, self.now)
+        return self.container.database.user_data.read_bookmarks_and_unseen_count(self.actor, self.now)
 
     def find_officer_names(self, nomination_ids: Iterable[str]) -> dict[str, str]:
         """Map nomination ids to their officers' names; empty for a past day, or unless the user is provincial staff."""
@@ -294,7 +294,9 @@ class PageContext(PageFormatter):
         params = QueryParams(query)
         if path != "/nominations" or not params.get("only"):
             return CountedBookmark(link, None, is_late=False)
-        found = self.container.records.count_cases_by_stage(self.parse_nomination_filter(params), self.now).values()
+        found = self.container.case_queries.count_cases_by_stage(
+            self.parse_nomination_filter(params), self.now
+        ).values()
         return CountedBookmark(link, sum(one.cases for one in found), is_late=params["only"] == "late")
 
     @property
@@ -378,28 +380,28 @@ class PageContext(PageFormatter):
     def format_case_title(self, chain: str) -> str:
         """Return the case's title, or an empty string if the user may not read the case."""
         case_type, _, subject = chain.partition(":")
-        records = self.container.records
+        queries = self.container.case_queries
         try:
             if case_type == "nomination":
-                nomination = records.get_nomination(subject)
+                nomination = queries.get_nomination(subject)
                 check_visible(may_read_nomination(self.visibility, nomination), case_type, subject)
                 award = self.get_label("award_short", nomination.named_award)
                 return f"{nomination.honoured_name}, {award}"
             if case_type == "decision":
-                decision = get_visible_decision(records, self.visibility, subject)
+                decision = get_visible_decision(queries, self.visibility, subject)
                 award = self.get_label("award_short", decision.award_id)
                 return f"{self.format_decision_by_recipient(decision)}, {award}"
             if case_type == "exemplar":
-                exemplar = records.get_exemplar(subject)
+                exemplar = queries.get_exemplar(subject)
                 return (
                     exemplar.title
                     if exemplar.is_public or may_read_unit_data(self.visibility, exemplar.unit_id)
                     else ""
                 )
             if case_type == "sitting":
-                sitting = get_visible_sitting(records, self.visibility, subject)
+                sitting = get_visible_sitting(queries, self.visibility, subject)
                 return self.say("page.history.sitting", day=self.to_hanoi_date(sitting.meets_at))
-            return records.get_round(subject).bloc_name if case_type == "round" else ""
+            return queries.get_round(subject).bloc_name if case_type == "round" else ""
         except Unknown:
             return ""
 
@@ -418,7 +420,7 @@ class PageContext(PageFormatter):
 
     @cached_property
     def deadline_sources(self) -> DeadlineSources:
-        return DeadlineSources(self.container.records, self.container.rulebooks)
+        return DeadlineSources(self.container.case_queries, self.container.rulebooks)
 
     def translate_pack_text(self, field_name: str, edition: Edition) -> str:
         """Translate a rule pack's `title` or `because`, falling back to the pack's own text."""
@@ -445,15 +447,15 @@ class PageContext(PageFormatter):
         self._restores_drafts = bool(self.case_chain and facts.get("forms"))
         if refusal is None and self._restores_drafts:
             refusal = self.restore_form_draft()
-        elif refusal is not None and refusal.review is not None and refusal.review.said:
+        elif refusal is not None and refusal.review is not None and refusal.review.rows:
             template = refusal.review.page
         with self.container.database.read_snapshot():
-            body = self.container.environment.get_template(template).render(
+            body = self.container.templates.get_template(template).render(
                 ctx=self,
                 say=self.say,
                 term=self.get_label,
                 spoken=self.format_explanation_line,
-                said=self.format_provision,
+                format_provision=self.format_provision,
                 cited=partial(self.container.wording.translate_citation, self.language),
                 retold=self.translate_stored_reason,
                 time=self.format_time,
@@ -497,7 +499,7 @@ class PageContext(PageFormatter):
 def build_page_context(request: Request) -> PageContext:
     container = get_app_container(request)
     ctx = PageContext(request, container, get_request_language(request), datetime.now(UTC))
-    with container.database.outside_moment():
+    with container.database.bypass_snapshot():
         found = identify_user_by_session(request, ctx.now)
     if found is None or found.session is None:
         return ctx

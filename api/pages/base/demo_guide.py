@@ -56,7 +56,7 @@ def list_demo_roles(container: Container, logins: tuple[str, ...], now: datetime
     accounts = container.database.accounts
     ids = {one.login: one.id for one in accounts.list_accounts() if one.active}
     for login in (one for one in logins if one in ids):
-        tasks = container.records.list_user_tasks(accounts.get_actor(ids[login]), now)
+        tasks = container.case_queries.list_user_tasks(accounts.get_actor(ids[login]), now)
         yield DemoRole(login, tuple(dict.fromkeys(one.act for one in tasks)))
 
 
@@ -110,7 +110,7 @@ class TourProgress:
             scope = build_bloc_year_scope(tour.bloc_id, self.year)
             return TourStep("unit", task=Task("", "open_round", Role.BLOC_LEADER, scope, self.now))
         if case is None:  # the scores come first, so that the visitor's unit is left with no other task
-            scoring = self.container.records.list_case_tasks(self.round.chain)
+            scoring = self.container.case_queries.list_case_tasks(self.round.chain)
             if task := next((one for one in scoring if COLLEAGUES_STEP_BY_ACT.get(one.act) == "unit"), None):
                 return TourStep("unit", task=task)
             return TourStep("unit", tour.unit_id, "/demo/proposal")
@@ -118,7 +118,7 @@ class TourProgress:
         if case.is_closed:
             return history
         tasks = [
-            one for one in list_nomination_and_parent_tasks(self.container.records, case, EVERYTHING) if one.blocks
+            one for one in list_nomination_and_parent_tasks(self.container.case_queries, case, EVERYTHING) if one.blocks
         ]
         if case.stage is NominationStage.RETURNED:  # the bloc must not go on without it
             tasks = [one for one in tasks if one.subject == case.chain]
@@ -147,16 +147,16 @@ class TourProgress:
 
 def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
     """Yield the tours that have begun this year, and then the next one."""
-    demonstration, records = container.demonstration, container.records
+    demonstration, queries = container.demonstration, container.case_queries
     if demonstration is None or demonstration.colleagues is None:
         return
     year = get_year_under_review(container.rulebooks.in_force(demonstration.province_id), to_local_date(now))
-    rounds = records.find_rounds_by_id(build_round_id(one.bloc_id, year) for one in demonstration.tours)
+    rounds = queries.find_rounds_by_id(build_round_id(one.bloc_id, year) for one in demonstration.tours)
     case_ids = {
         one: build_nomination_id(build_round_id(one.bloc_id, year), one.unit_id, AWARD_ID)
         for one in demonstration.tours
     }
-    cases = records.find_nominations_by_id(case_ids.values()) if rounds else {}
+    cases = queries.find_nominations_by_id(case_ids.values()) if rounds else {}
     for tour, case_id in case_ids.items():
         round_ = rounds.get(build_round_id(tour.bloc_id, year))
         yield TourProgress(container, demonstration, tour, year, now, round_, cases.get(case_id))

@@ -44,7 +44,7 @@ def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[Found, ...]:
     path = unquote(ctx.request.url.path)[:MAX_SEARCH_LENGTH]
     words = re.split(r"[^\w]+", path.strip("/"))[-12:]
     for last in range(len(words), max(0, len(words) - MAX_SUGGESTIONS), -1):
-        found = ctx.container.records.search_everything(" ".join(words[1:last]), ctx.visibility, MAX_SUGGESTIONS)
+        found = ctx.container.case_queries.search_everything(" ".join(words[1:last]), ctx.visibility, MAX_SUGGESTIONS)
         if found:
             return found
     return ()

@@ -230,7 +230,7 @@ def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
     seen = parse_count_or_none(form.get_text("seen"))
     if not ctx.case_chain or seen is None:
         return None
-    entries = ctx.container.database.watching.list_entries_after(ctx.case_chain, seen)
+    entries = ctx.container.database.changes.list_entries_after(ctx.case_chain, seen)
     if build_update_id(ctx.actor.account_id, form.get_text("key")) in {one.key for one in entries}:
         return None
     return find_conflicting_entry(form.act_name, entries, ctx.actor, ctx.now)

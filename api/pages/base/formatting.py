@@ -159,7 +159,7 @@ class PageFormatter:
 
     def build_name_lookup(self, day: date) -> DisplayNames:
         return DisplayNames(
-            self.container.records, self.container.database.accounts, day, partial(self.get_label, "role")
+            self.container.case_queries, self.container.database.accounts, day, partial(self.get_label, "role")
         )
 
     def say(self, key: str, /, **facts: object) -> str:

@@ -415,7 +415,7 @@ class FieldError:
 class Review:
     """A preview of an act's effects, shown before the act is recorded."""
 
-    said: Sequence[tuple[str, str]] = ()
+    rows: Sequence[tuple[str, str]] = ()
     """(label, value) pairs in the user's language."""
     page: str = "review.html"
     details: Any = None
@@ -424,7 +424,7 @@ class Review:
     @property
     def content_hash(self) -> str:
         # Ignore whitespace: a hidden field may return line breaks in another form.
-        return hash_user_input([(name, value.split()) for name, value in self.said], self.details)
+        return hash_user_input([(name, value.split()) for name, value in self.rows], self.details)
 
 
 class ConfirmationNeeded(Exception):

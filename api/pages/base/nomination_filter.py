@@ -11,7 +11,7 @@ from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseListRow,
+    CaseIndexRow,
     CaseOrder,
     NominationFilter,
     Visibility,
@@ -154,7 +154,7 @@ def parse_sort_order(params: QueryParams, default: CaseOrder) -> SortOrder:
     return SortOrder(by, text.startswith("-")) if by else SortOrder(default, turned=False)
 
 
-ListedT = TypeVar("ListedT", bound=Nomination | CaseListRow)
+ListedT = TypeVar("ListedT", bound=Nomination | CaseIndexRow)
 
 
 def list_cases_with_selected(

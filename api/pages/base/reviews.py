@@ -38,6 +38,6 @@ def _check_review_hash(ctx: PageContext, form: Form, build_review: Callable[[], 
 
 def is_repeated_confirmation(ctx: PageContext, form: Form) -> bool:
     account_id = ctx.actor.account_id
-    return form.is_review_confirmation and ctx.container.records.has_used_idempotency_key(
+    return form.is_review_confirmation and ctx.container.case_queries.has_used_idempotency_key(
         account_id, build_update_id(account_id, form.idempotency_key)
     )

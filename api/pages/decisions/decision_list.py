@@ -22,20 +22,22 @@ router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
 @router.get("")
 def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
-    params, records = ctx.query_params, ctx.queries_as_of_day
-    page = records.list_decision_rows(_parse_decision_filter(ctx), cursor)
-    drafts = records.find_decisions_by_id(one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING)
+    params, queries = ctx.query_params, ctx.queries_as_of_day
+    page = queries.list_decision_rows(_parse_decision_filter(ctx), cursor)
+    drafts = queries.find_decisions_by_id(one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING)
     return ctx.render_page(
         "decision/list.html",
         decisions=page.items,
-        foreseen={one.id: one for one in add_expected_prizes(ctx.container.papers, drafts.values(), ctx.as_of_time)},
+        foreseen={
+            one.id: one for one in add_expected_prizes(ctx.container.paper_sources, drafts.values(), ctx.as_of_time)
+        },
         next_cursor=page.next_cursor,
         asked={name: params[name] for name in ("stage", "year", "award_id") if params.get(name)},
         years=[(str(ctx.paper_numbering_year - back),) * 2 for back in range(YEARS_IN_FILTER)],
-        awards=records.list_award_ids_with_decisions(ctx.visibility),
+        awards=queries.list_award_ids_with_decisions(ctx.visibility),
         stages=LISTED_STAGES if ctx.visibility.is_provincial_staff else (),
         may_draft=bool(list_provinces_user_may_draft_in(ctx)),
-        untold=records.count_cases_without_snapshot("decision", ctx.visibility)
+        count_without_snapshot=queries.count_cases_without_snapshot("decision", ctx.visibility)
         if ctx.visibility.is_provincial_staff
         else 0,
     )
@@ -66,7 +68,9 @@ def export_decisions(kind: FileKind, ctx: SignedInAsOfDay) -> Response:
     )
     filters = _parse_decision_filter(ctx)
     pages = iterate_pages(lambda cursor: ctx.queries_as_of_day.list_decisions(cursor, 200, filters))
-    decisions = (one for page in pages for one in add_expected_prizes(ctx.container.papers, page, ctx.as_of_time))
+    decisions = (
+        one for page in pages for one in add_expected_prizes(ctx.container.paper_sources, page, ctx.as_of_time)
+    )
     rows = (row for one in decisions for row in _build_recipient_export_rows(ctx, one))
     return export_rows_as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
 

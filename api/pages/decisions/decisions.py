@@ -97,7 +97,7 @@ def show_correction_form(decision_id: str, ctx: SignedIn) -> Response:
         {*ctx.submitted_form.get_all_values("picked"), ctx.submitted_form.get_text(ADD_RECIPIENT_FIELD)},
         ctx.submitted_form.get_text("q"),
     )
-    current = apply_later_amendments(ctx.container.papers, decision) if may_change else decision
+    current = apply_later_amendments(ctx.container.paper_sources, decision) if may_change else decision
     labels = build_recipient_labels(ctx, decision)
     found = [one for one in current.standing if matches_search_query(f"{labels[one.nomination_id]} {one.unit_name}", q)]
     return ctx.render_page(
@@ -133,7 +133,7 @@ def _parse_corrections(
     decision = ctx.get_visible_decision(decision_id)
     names: dict[str, str] = {}
     details: dict[str, CorrectedDetails] = {}
-    for one in apply_later_amendments(ctx.container.papers, decision).standing:
+    for one in apply_later_amendments(ctx.container.paper_sources, decision).standing:
         nomination_id = one.nomination_id
         name = form.get_text(f"{NAME_FIELD_PREFIX}{nomination_id}")
         if name and name != one.honoured_name:
@@ -149,7 +149,7 @@ def _parse_corrections(
 async def _review_and_draft_amendment(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     if change.nomination_ids:
         await require_review_confirmed(ctx, form, lambda: Review(_list_amendment_review_rows(ctx, change)))
-    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, change)
+    return await ctx.container.acts.opener.open_case(ctx.actor, form.idempotency_key, change)
 
 
 def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
@@ -194,8 +194,8 @@ def show_stored_paper(decision_id: str, stage: PaperStage, ctx: SignedInAsOfDay,
 
 
 def _read_decision_pdf(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:
-    records, store = ctx.queries_as_of_day, ctx.container.store
-    with open_decision_pdf(records, store, ctx.visibility, decision_id, stage) as content:
+    queries, store = ctx.queries_as_of_day, ctx.container.store
+    with open_decision_pdf(queries, store, ctx.visibility, decision_id, stage) as content:
         return content.read()
 
 
@@ -231,8 +231,8 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
             return variables | {"paper": build_paper_preview(content, f"{papers_url}/{stages[-1]}")}
         if ctx.on:
             return variables | {"paper_fault": ctx.say("page.past.no_paper")}
-        draft = render_decision_pdf(ctx.container.papers, decision.id, DecisionPaper.DRAFT, ctx.reader)
-        office = ctx.container.papers.office_of(decision.province_id)
+        draft = render_decision_pdf(ctx.container.paper_sources, decision.id, DecisionPaper.DRAFT, ctx.reader)
+        office = ctx.container.paper_sources.office_of(decision.province_id)
         return variables | {
             "paper": build_paper_preview(draft.content, f"{papers_url}/drawn/draft"),
             "rests_on_unread": bool(list_provinces_user_may_draft_in(ctx))
@@ -272,13 +272,13 @@ def _load_briefing_before_issue(ctx: PageContext, decision: Decision) -> dict[st
 
 
 def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
-    records = ctx.queries_as_of_day
+    queries = ctx.queries_as_of_day
     decision = ctx.get_visible_decision(decision_id)
-    (decision,) = add_expected_prizes(ctx.container.papers, (decision,), ctx.as_of_time)
+    (decision,) = add_expected_prizes(ctx.container.paper_sources, (decision,), ctx.as_of_time)
     signing = build_signing_options(ctx, decision)
     acts, may_change = _list_allowed_acts(ctx, decision, signing), _can_correct_or_cancel(ctx, decision)
-    entries = records.list_chain_entries(decision.chain, ctx.visibility)
-    changes = records.list_decision_changes(decision.id, ctx.visibility)
+    entries = queries.list_chain_entries(decision.chain, ctx.visibility)
+    changes = queries.list_decision_changes(decision.id, ctx.visibility)
     return ctx.render_page(
         f"decision/{part}.html",
         briefings=_load_briefing_before_issue(ctx, decision) if part == "text" and not ctx.on else {},
@@ -307,7 +307,7 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
         },
         readable={one.nomination_id for one in decision.recipients if may_read_unit_data(ctx.visibility, one.unit_id)},
         # The clerk's task for a paper signature has the signer's deadline; show that only once.
-        awaited=[one for one in records.list_case_tasks(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER],
+        awaited=[one for one in queries.list_case_tasks(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER],
         asked_above=find_forwarded_nominations(ctx, decision),
         shows_placing=ctx.visibility.can_read_whole_province(decision.province_id),
         to_answer=build_url_to_record_higher_award(ctx, decision),
@@ -324,7 +324,7 @@ def _list_downloads(ctx: PageContext, decision: Decision) -> Options:
         for stage, file in reversed(map_files_by_stage(decision).items())
         if file is not None
     ]
-    sources = replace(ctx.container.papers, records=ctx.queries_as_of_day)
+    sources = replace(ctx.container.paper_sources, case_queries=ctx.queries_as_of_day)
     rendered = [
         (f"{papers_url}/drawn/{one}{past}", ctx.get_label("drawn", one))
         for one in sorted(
@@ -422,7 +422,7 @@ def _build_act_forms(ctx: PageContext, decision: Decision, acts: list[DecisionAc
 
 
 def _get_decision_award(ctx: PageContext, decision: Decision) -> AwardRule:
-    return get_decision_rulebook(ctx.container.papers, decision).award(decision.award_id)
+    return get_decision_rulebook(ctx.container.paper_sources, decision).award(decision.award_id)
 
 
 def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
@@ -433,7 +433,7 @@ def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoice
 
 def has_shared_numbering(ctx: PageContext, province_id: str) -> bool:
     """Return whether other papers use the same number series, so numbers are typed in."""
-    return ctx.container.papers.office_of.get_document_settings(province_id).is_register_shared
+    return ctx.container.paper_sources.office_of.get_document_settings(province_id).is_register_shared
 
 
 def _format_next_number_hint(ctx: PageContext, decision: Decision) -> str:

@@ -23,7 +23,7 @@ from api.services.queries.findings import load_findings
 from api.services.shared_rules import list_case_rules
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseListRow,
+    CaseIndexRow,
     CaseOrder,
     NominationFilter,
     sort_urgent_first,
@@ -79,14 +79,14 @@ def show_draft_form(
         chosen=chosen,
         nominations=nominations,
         unmet=_map_unmet_conditions(ctx, nominations),
-        titles=ctx.container.records.label_nominees({one.id: one.title for one in nominations}),
+        titles=ctx.container.case_queries.label_nominees({one.id: one.title for one in nominations}),
         signers=list_ready_and_barred_signers(ctx, provinces, _get_award_rule(ctx, nominations[0].id))
         if nominations
         else None,
     )
 
 
-def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str]:
+def _list_alike_first(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> list[str]:
     """List the cases of the first one's year whose rules let one decision name them."""
     cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
     of_year = [cases[one.id] for one in rows if one.year == rows[0].year]
@@ -94,12 +94,12 @@ def _list_alike_first(ctx: PageContext, rows: Sequence[CaseListRow]) -> list[str
     return [one.id for one, refusal in zip(of_year, refusals, strict=True) if not refusal]
 
 
-def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseListRow]) -> dict[str, tuple[Finding, ...]]:
-    cases = ctx.container.records.find_nominations_by_id(one.id for one in rows).values()
+def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> dict[str, tuple[Finding, ...]]:
+    cases = ctx.container.case_queries.find_nominations_by_id(one.id for one in rows).values()
     return load_findings(ctx.container.database, ctx.reader, cases)
 
 
-def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseListRow, ...]:
+def _list_awaiting_decision(ctx: PageContext, selected_ids: tuple[str, ...]) -> tuple[CaseIndexRow, ...]:
     stages = (NominationStage.AWAITING_DECISION,)
     filters = NominationFilter(stages=stages, is_free=True, visible_to=ctx.visibility)
     return list_cases_with_selected(
@@ -163,12 +163,12 @@ class DraftReview(Review):
 
 
 def _build_draft_review(ctx: PageContext, form: Form, opening: Granting) -> DraftReview:
-    decision = ctx.container.acts.openings.preview_decision(ctx.actor, opening)
-    said = ((ctx.say("page.decisions.signer"), decision.signer_name),)
-    review = DraftReview(said, "decision/draft_review.html", (decision.title, decision.recipients))
+    decision = ctx.container.acts.opener.preview_decision(ctx.actor, opening)
+    rows = ((ctx.say("page.decisions.signer"), decision.signer_name),)
+    review = DraftReview(rows, "decision/draft_review.html", (decision.title, decision.recipients))
     if review.content_hash in form.get_all_values("confirms"):
         return review  # it will not be shown again
-    pdf = render_unsent_decision_pdf(ctx.container.papers, decision)
+    pdf = render_unsent_decision_pdf(ctx.container.paper_sources, decision)
     return replace(review, paper=build_inline_preview(pdf, MAX_PICTURED_PAGES))
 
 
@@ -186,4 +186,4 @@ async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
         title = await run_in_threadpool(_build_default_grant_title, ctx, ticked) or title
     opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
     await require_review_confirmed(ctx, form, partial(_build_draft_review, ctx, form, opening))
-    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
+    return await ctx.container.acts.opener.open_case(ctx.actor, form.idempotency_key, opening)

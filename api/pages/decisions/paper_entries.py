@@ -138,7 +138,7 @@ def _require_paper_entry_reviewed(
 ) -> None:
     """Raise ConfirmationNeeded unless the clerk has reviewed exactly what would be recorded."""
     before = ctx.get_visible_decision(decision_id)
-    if ctx.container.records.find_act_receipt(
+    if ctx.container.case_queries.find_act_receipt(
         before.chain, build_update_id(ctx.actor.account_id, form.idempotency_key)
     ):
         return  # sent twice

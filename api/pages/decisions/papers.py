@@ -50,55 +50,56 @@ router = APIRouter(route_class=SnapshotRoute)
 @router.get("/drafts/fields")
 def show_word_template_fields(ctx: SignedIn) -> Response:
     drafts = {
-        one: samples.list_word_template_placeholders(ctx.container.papers, one, ctx.language) for one in DraftPaper
+        one: samples.list_word_template_placeholders(ctx.container.paper_sources, one, ctx.language)
+        for one in DraftPaper
     }
-    bases = samples.list_legal_bases(ctx.container.papers)
+    bases = samples.list_legal_bases(ctx.container.paper_sources)
     return ctx.render_page("draft_fields.html", drafts=drafts, bases=bases)
 
 
 @router.get("/drafts/{draft}/papers/template")
 def download_word_template(draft: DraftPaper, ctx: SignedIn) -> Response:
-    return build_paper_or_page_response(samples.get_word_template(ctx.container.papers, draft))
+    return build_paper_or_page_response(samples.get_word_template(ctx.container.paper_sources, draft))
 
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
 def download_nomination_word_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
     return build_paper_or_page_response(
-        of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, ctx.reader, paper)
+        of_nominations.render_nomination_docx(ctx.container.paper_sources, nomination_id, ctx.reader, paper)
     )
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_word_draft(decision_id: str, ctx: SignedIn) -> Response:
     return build_paper_or_page_response(
-        of_decisions.render_decision_docx(ctx.container.papers, decision_id, ctx.visibility)
+        of_decisions.render_decision_docx(ctx.container.paper_sources, decision_id, ctx.visibility)
     )
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def render_round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -> Response:
     return build_paper_or_page_response(
-        of_meetings.render_round_pdf(ctx.container.papers, round_id, kind, ctx.visibility), page
+        of_meetings.render_round_pdf(ctx.container.paper_sources, round_id, kind, ctx.visibility), page
     )
 
 
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def render_sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, page: int = 0) -> Response:
     return build_paper_or_page_response(
-        of_meetings.render_sitting_pdf(ctx.container.papers, sitting_id, kind, ctx.visibility), page
+        of_meetings.render_sitting_pdf(ctx.container.paper_sources, sitting_id, kind, ctx.visibility), page
     )
 
 
 @router.get("/nominations/{nomination_id}/papers/{kind}")
 def render_nomination_paper(nomination_id: str, kind: NominationPaper, ctx: SignedIn, page: int = 0) -> Response:
     return build_paper_or_page_response(
-        of_nominations.render_nomination_pdf(ctx.container.papers, nomination_id, kind, ctx.reader), page
+        of_nominations.render_nomination_pdf(ctx.container.paper_sources, nomination_id, kind, ctx.reader), page
     )
 
 
 @router.get("/decisions/{decision_id}/papers/drawn/{kind}")
 def render_decision_paper(decision_id: str, kind: DecisionPaper, ctx: SignedInAsOfDay, page: int = 0) -> Response:
-    sources = replace(ctx.container.papers, records=ctx.queries_as_of_day)
+    sources = replace(ctx.container.paper_sources, case_queries=ctx.queries_as_of_day)
     paper = of_decisions.render_decision_pdf(sources, decision_id, kind, ctx.reader, is_download=not page)
     return build_paper_or_page_response(paper, page)
 
@@ -106,7 +107,7 @@ def render_decision_paper(decision_id: str, kind: DecisionPaper, ctx: SignedInAs
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
 def show_result_notice_pdf(nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0) -> Response:
     return build_paper_or_page_response(
-        of_decisions.render_result_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
+        of_decisions.render_result_notice(ctx.container.paper_sources, nomination_id, kind, ctx.visibility), page
     )
 
 
@@ -120,7 +121,7 @@ def show_verify_form(ctx: AnyContext, code: str = "") -> Response:
 @router.get("/verify/{code}")
 def verify_paper_by_code(code: str, ctx: AnyContext) -> Response:
     ctx.container.public_limits.questions.consume_token(ctx.actor.account_id or get_client_ip(ctx.request))
-    standing = find_paper_status_by_code(ctx.container.records, code)
+    standing = find_paper_status_by_code(ctx.container.case_queries, code)
     parsed_code = parse_lookup_code(code)
     response = _render_verification_page(
         ctx, standing, typed=format_lookup_code(parsed_code) if parsed_code else code[:64]
@@ -134,14 +135,14 @@ def verify_paper_by_code(code: str, ctx: AnyContext) -> Response:
 async def verify_uploaded_paper(ctx: AnyContext) -> Response:
     """Verify a file without storing it; the form therefore needs no idempotency key."""
     ctx.container.public_limits.checks.consume_token(get_client_ip(ctx.request))
-    ctx.container.checks.require_free_slot()
+    ctx.container.file_verifier.require_free_slot()
     async with ctx.request.form() as fields:
         file = Form(fields).find_uploaded_file("file")
         if file is None:
             ctx.refusal = RedisplayedForm(ctx.say("page.verify.no_file"), Form(fields), 422)
             return await run_in_threadpool(_render_verification_page, ctx)
         try:
-            checked = await ctx.container.checks.verify_file(file.file)
+            checked = await ctx.container.file_verifier.verify_file(file.file)
         except DomainError as error:
             facts = format_refusal_facts(ctx.container.wording, ctx.language, error.facts)
             sentence = ctx.say(f"error.{error.code}", **facts)
@@ -155,13 +156,13 @@ async def verify_uploaded_paper(ctx: AnyContext) -> Response:
 @router.get("/published")
 def list_published_decisions(ctx: AnyContext, cursor: str = "") -> Response:
     ctx.container.public_limits.questions.consume_token(ctx.actor.account_id or get_client_ip(ctx.request))
-    records = ctx.container.records
-    found = records.list_published_decisions(cursor)
-    standings = (build_public_decision_status(one, records.list_decision_changes(one.id)) for one in found.items)
+    queries = ctx.container.case_queries
+    found = queries.list_published_decisions(cursor)
+    standings = (build_public_decision_status(one, queries.list_decision_changes(one.id)) for one in found.items)
     response = ctx.render_page(
         "decision/published.html",
         published=[one for one in standings if one],
-        proposed=() if cursor else records.list_open_to_objections(ctx.now),
+        proposed=() if cursor else queries.list_open_to_objections(ctx.now),
         next_cursor=found.next_cursor,
         shown_code=format_lookup_code,
     )
@@ -185,7 +186,7 @@ def _render_verification_page(
     if checked and checked.stage is not PaperStage.ISSUED:
         verdict = "replaced" if checked.is_replaced else "earlier" if checked.stage else "other"
     if unknown:
-        is_annulled = ctx.container.records.was_paper_entry_annulled(parse_lookup_code(typed))
+        is_annulled = ctx.container.case_queries.was_paper_entry_annulled(parse_lookup_code(typed))
         verdict = "annulled" if is_annulled else "unknown"
     response = ctx.render_page(
         "decision/verify.html",
@@ -204,5 +205,5 @@ def _render_verification_page(
 
 
 def _is_decision_published(ctx: AnyContext, paper_status: PaperStanding) -> bool:
-    decision = ctx.container.records.find_issued_decision_by_code(paper_status.code)
+    decision = ctx.container.case_queries.find_issued_decision_by_code(paper_status.code)
     return decision is not None and decision.is_public

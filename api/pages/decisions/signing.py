@@ -85,10 +85,10 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         "signing/desk.html",
         act=batch_act,
         waiting=waiting,
-        laid=pending,
+        pending_drafts=pending,
         place=next((at for at, one in enumerate(pending) if current and one.task == current.task), 0),
         assignment=_find_signing_assignment(ctx, current.decision) if current else None,
-        next_number=ctx.container.records.peek_next_decision_number(current.decision, ctx.paper_numbering_year)
+        next_number=ctx.container.case_queries.peek_next_decision_number(current.decision, ctx.paper_numbering_year)
         if current and current.decision.stage is DecisionStage.SIGNED
         else "",
         signing=signing,
@@ -132,16 +132,16 @@ def open_signing_batch_review(ctx: PasskeyConfirmed, form: Form) -> str:
 def _list_decision_todos(ctx: PageContext) -> list[Todo]:
     if not any(one.subject.startswith("decision:") for one in ctx.user_tasks):
         return []
-    all_todos = ctx.container.records.list_todos(ctx.actor, ctx.now)
+    all_todos = ctx.container.case_queries.list_todos(ctx.actor, ctx.now)
     return [one for one in all_todos if one.task.subject.startswith("decision:")]
 
 
 def _list_decisions_to_sign(ctx: PageContext, act: BatchAct) -> tuple[DecisionToSign, ...]:
     tasks = {task.subject.removeprefix("decision:"): task for task in ctx.user_tasks if task.act == act}
     ids = list(tasks)[:MAX_PAPERS_LISTED]
-    found = ctx.container.records.find_decisions_by_id(ids)
-    readings = ctx.container.database.read_papers.find_read_status(ctx.actor.account_id, ids)
-    priced = add_expected_prizes(ctx.container.papers, (found[one] for one in ids if one in found), ctx.now)
+    found = ctx.container.case_queries.find_decisions_by_id(ids)
+    readings = ctx.container.database.read_drafts.find_read_status(ctx.actor.account_id, ids)
+    priced = add_expected_prizes(ctx.container.paper_sources, (found[one] for one in ids if one in found), ctx.now)
     is_shared = cache(partial(has_shared_numbering, ctx))
 
     def needs_typed_number(decision: Decision) -> bool:
@@ -198,10 +198,10 @@ def _record_decision_read(ctx: PageContext, form: Form, decision_id: str) -> Non
     if not _has_task_on_decision(ctx, decision_id):
         return
     found = ctx.get_visible_decision(decision_id)
-    (decision,) = add_expected_prizes(ctx.container.papers, [found], ctx.now)
+    (decision,) = add_expected_prizes(ctx.container.paper_sources, [found], ctx.now)
     if form.require_text("words") != hash_decision_content(decision):
         raise FormError("changed_since_read", names=ctx.format_decision_by_recipient(decision))
-    ctx.container.database.read_papers.record_paper_read(ctx.actor.account_id, decision, form.require_text("sha256"))
+    ctx.container.database.read_drafts.record_paper_read(ctx.actor.account_id, decision, form.require_text("sha256"))
 
 
 def _check_unchanged_and_get_key_holder(ctx: PageContext, act: BatchAct, hashes: Mapping[str, str]) -> str:
@@ -233,7 +233,7 @@ def _has_task_on_decision(ctx: PageContext, decision_id: str) -> bool:
 @form_route(_show_papers_to_sign, "/signing?decision_id={decision_id}")
 def set_paper_postponed(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> None:
     check_visible(_has_task_on_decision(ctx, decision_id), "decision", decision_id)
-    is_postponed, read_papers = form.parse_yes_no("is_left"), ctx.container.database.read_papers
+    is_postponed, read_papers = form.parse_yes_no("is_left"), ctx.container.database.read_drafts
     read_papers.set_left_for_later(ctx.actor.account_id, decision_id, is_postponed)
 
 
@@ -262,7 +262,7 @@ def show_signing_batch_progress(batch_id: str, ctx: PasskeyConfirmed) -> Respons
 
 def _load_visible_decisions(ctx: PageContext, ids: Iterable[str]) -> dict[str, Decision]:
     """Load only the decisions that the user may read, because a batch can name any decision id."""
-    found = ctx.container.records.find_decisions_by_id(ids)
+    found = ctx.container.case_queries.find_decisions_by_id(ids)
     return {one.id: one for one in found.values() if may_read_decision(ctx.visibility, one)}
 
 

@@ -14,7 +14,7 @@ from suyton.domain.decision.signing_mode import AllowedSigningMethods
 class SigningOptions:
     """The methods available for a decision's next step: the signer's signature, then the office's seal."""
 
-    ways: AllowedSigningMethods
+    methods: AllowedSigningMethods
     has_key: bool
     """Whether the service holds the key. Without one no page asks for a PIN."""
     has_certificate: bool
@@ -25,27 +25,27 @@ class SigningOptions:
 
     @property
     def can_sign_digitally(self) -> bool:
-        return self.ways.digital and (self.has_key or self.has_certificate)
+        return self.methods.digital and (self.has_key or self.has_certificate)
 
     @property
     def hidden_acts(self) -> set[DecisionAct]:
         """The acts that would be refused, or could not be completed."""
         digital = {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
         hidden = set() if self.can_sign_digitally else digital
-        return hidden if self.ways.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
+        return hidden if self.methods.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
 
 
 def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:
-    ways = ctx.container.database.laid_drafts.get_signing_options(decision, ctx.now)
+    methods = ctx.container.database.unsigned_drafts.get_signing_options(decision, ctx.now)
     if decision.stage is not DecisionStage.IN_SIGNING:
         has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
-        ways = replace(ways, digital=True, on_paper=False)
-        return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
-    if decision.refers_to and not ctx.on and ctx.container.database.laid_drafts.is_change_obsolete(decision):
-        ways = replace(ways, digital=False, on_paper=False)
-        return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
+        methods = replace(methods, digital=True, on_paper=False)
+        return SigningOptions(methods, has_key, methods.seal_has_certificate, print_url="")
+    if decision.refers_to and not ctx.on and ctx.container.database.unsigned_drafts.is_change_obsolete(decision):
+        methods = replace(methods, digital=False, on_paper=False)
+        return SigningOptions(methods, False, False, print_url="", is_overtaken=True)
     has_key, url = ctx.container.has_key(decision.signer_id), build_printable_draft_url(decision)
-    return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
+    return SigningOptions(methods, has_key, methods.signer_has_certificate, url if methods.on_paper else "")
 
 
 def build_printable_draft_url(decision: Decision) -> str:

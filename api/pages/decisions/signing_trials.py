@@ -21,7 +21,10 @@ router = APIRouter(prefix="/signing/test", route_class=SnapshotRoute)
 def can_test_signing_certificate(ctx: PageContext) -> bool:
     if not list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now):
         return False
-    return ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing.mode is not SigningMode.PAPER
+    return (
+        ctx.container.paper_sources.office_of.get_document_settings(ctx.province_id).signing.mode
+        is not SigningMode.PAPER
+    )
 
 
 @router.get("")
@@ -33,7 +36,7 @@ def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
 @router.get("/{fingerprint}/papers/test")
 def download_signing_test_pdf(fingerprint: str, ctx: PasskeyConfirmed) -> Response:
     certificate = _get_own_signing_certificate(ctx, fingerprint)
-    return build_file_response(ctx.container.papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
+    return build_file_response(ctx.container.paper_sources.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
 
 
 def _get_own_signing_certificate(ctx: PageContext, fingerprint: str) -> BoundCertificate:

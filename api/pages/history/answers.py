@@ -61,7 +61,7 @@ def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
         year=parse_year(params.get("year", "")) or 0,
         visible_to=ctx.visibility,
     )
-    page = ctx.container.records.list_nominations(filters, limit=CASES_SHOWN)
+    page = ctx.container.case_queries.list_nominations(filters, limit=CASES_SHOWN)
     summaries = ctx.load_case_summaries([redact_nomination(ctx.visibility, one) for one in page.items])
     return CasesAnswer(tuple(summaries.values()), bool(page.next_cursor))
 
@@ -70,9 +70,9 @@ def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> 
     """List a decision's nominations; for a question about later decisions, only those that they name, if any."""
     if not chain.startswith("decision:"):
         return ()
-    records, decision_id = ctx.container.records, chain.removeprefix("decision:")
-    changes = records.list_issued_changes([decision_id]) if action in {"cancelled", "corrected"} else []
-    decisions = changes or records.find_decisions_by_id([decision_id]).values()
+    queries, decision_id = ctx.container.case_queries, chain.removeprefix("decision:")
+    changes = queries.list_issued_changes([decision_id]) if action in {"cancelled", "corrected"} else []
+    decisions = changes or queries.find_decisions_by_id([decision_id]).values()
     return tuple(
         one.nomination_id for each in decisions if may_read_decision(ctx.visibility, each) for one in each.standing
     )
@@ -81,8 +81,8 @@ def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> 
 def list_most_honoured(ctx: PageContext) -> list[AwardCount]:
     params = ctx.query_params
     year = parse_year(params.get("year", "")) or 0
-    wanted = AwardFilter(ctx.visibility, year, params.get("award_id", ""), params.get("unit_id", ""))
-    return ctx.container.records.list_most_honoured(wanted, RANKS_SHOWN)
+    filters = AwardFilter(ctx.visibility, year, params.get("award_id", ""), params.get("unit_id", ""))
+    return ctx.container.case_queries.list_most_honoured(filters, RANKS_SHOWN)
 
 
 def load_log_status(ctx: PageContext) -> LogStatus:

@@ -78,7 +78,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         return _render_topic(ctx, Topic(params["ask"]), question)
     filters = _parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
-    found = ctx.container.records.list_audit_entries(filters, cursor, oldest_first=oldest_first)
+    found = ctx.container.case_queries.list_audit_entries(filters, cursor, oldest_first=oldest_first)
     cases = load_cases_answer(ctx)
     is_answered = cases and cases.summaries and "approved" in {params.get("about"), params.get("act")}
     summary = None if is_answered else _summarise_who_acted(ctx, params)
@@ -184,7 +184,7 @@ def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
 def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     filters, oldest_first = _parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
     load_page = partial(
-        ctx.container.records.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
+        ctx.container.case_queries.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
     )
     for page in iterate_pages(load_page):
         titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
@@ -260,7 +260,7 @@ def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator
 def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[FilterChip, ...]:
     """Suggest further filters for the audit log, with entry counts where the query is cheap."""
     if params.get("act") == "returned" and not params.get("to_bring"):
-        papers = ctx.container.records.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
+        papers = ctx.container.case_queries.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
         return tuple(
             FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one, question=""), count)
             for one, count in papers
@@ -268,7 +268,7 @@ def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[Filter
     if params.get("act") or params.get("tag"):
         return ()
     is_narrow = any(params.get(name) for name in NARROW_FILTERS)
-    count = ctx.container.records.count_entries_by_tag
+    count = ctx.container.case_queries.count_entries_by_tag
     tags = count(_parse_audit_filter(ctx)) if is_narrow else None
     signed = count(_parse_audit_filter(ctx, "signed")) if is_narrow else None
     return tuple(
@@ -314,7 +314,7 @@ class ActionPerformer:
 class HistorySummary:
     """The audit entries of one action, grouped by who did it, latest first."""
 
-    deed: str
+    action: str
     by: Mapping[ActionPerformer, Sequence[SealedEntry]]
 
     @property
@@ -329,7 +329,7 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
         return None
     if action not in TAGS_BY_ACTION or not any(params.get(name) for name in (*FILTER_PARAMS, *DATE_PARAMS)):
         return None
-    found = ctx.container.records.list_audit_entries(_parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
+    found = ctx.container.case_queries.list_audit_entries(_parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
     if found.next_cursor:
         return None
     by: dict[ActionPerformer, list[SealedEntry]] = {}

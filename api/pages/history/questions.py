@@ -129,7 +129,7 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     if not parsed.number:
         return parsed
     year = parsed.since.year if parsed.since else parsed.year
-    numbered = ctx.container.records.find_decisions_by_number(parsed.number, ctx.visibility, year)
+    numbered = ctx.container.case_queries.find_decisions_by_number(parsed.number, ctx.visibility, year)
     if len(numbered) != 1:
         return replace(parsed, number="", unknown=(parsed.number, *parsed.unknown))
     # A date next to a decision's number is the decision's date, not a filter.
@@ -157,7 +157,7 @@ def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> li
     """
     official = ctx.name_lookup.names_by_account_id.get(parsed.meant.get("account_id", ""), "")
     phrases = sorted(parsed.unknown, key=len, reverse=True)[:MAX_PHRASES]
-    names = ctx.container.records.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
+    names = ctx.container.case_queries.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
     before = ctx.say("page.history.before_honoured").split(", ")
     return [
         *((name, f"{word} {name}") for name in names for word in before),
@@ -271,7 +271,7 @@ def describe_filters(ctx: PageContext, params: Mapping[str, str]) -> dict[str, s
         "noun": lambda noun: ctx.get_label("noun", noun),
         "tag": lambda tag: ctx.get_label("tag", tag),
         "stage": lambda stage: ctx.get_label("stage.office", stage),
-        "act": lambda deed: ctx.get_label("deed", deed),
+        "act": lambda action: ctx.get_label("deed", action),
         "to_bring": lambda paper: ctx.get_label("paper", paper),
         "year": str,
         **{name: lambda text: _format_filter_time(ctx, text) for name in DATE_PARAMS},

@@ -34,7 +34,7 @@ class RecentActRow:
 @router.get("/recent")
 def show_recent_acts(ctx: SignedIn) -> Response:
     found = tuple(list_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
-    bulk_act_ids = ctx.container.database.personal.list_bulk_act_ids(ctx.actor.account_id)
+    bulk_act_ids = ctx.container.database.user_data.list_bulk_act_ids(ctx.actor.account_id)
 
     def get_row_key(one: RecentAct) -> str:
         """Other keys can look like those of a bulk act: a signing batch's, for example."""

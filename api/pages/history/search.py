@@ -20,12 +20,12 @@ MAX_RESULTS = 60
 def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
     text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
-    records = ctx.container.records
+    queries = ctx.container.case_queries
     number, rest = split_off_decision_number(text)
-    exact = records.find_decisions_by_number(number, ctx.visibility, extract_first_year(rest)) if number else ()
+    exact = queries.find_decisions_by_number(number, ctx.visibility, extract_first_year(rest)) if number else ()
     if len(exact) == 1:
         return RedirectResponse(build_case_url(exact[0].subject), 303)
-    found = records.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
+    found = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
     if text and not found and (reading := read_question(ctx, text)).filters:
         return RedirectResponse(reading.url, 303)
     groups = group_by(found, lambda one: one.noun)

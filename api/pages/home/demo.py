@@ -136,7 +136,7 @@ async def _store_sample_paper(
     ctx: PageContext, colleagues: Colleagues, candidature: Candidature, kind: str
 ) -> DocumentReference:
     pdf = await run_in_threadpool(colleagues.render_paper, candidature.unit_id, kind, candidature.year, SUMMARY)
-    name = f"{ctx.container.papers.get_vietnamese_label('paper', kind)} {candidature.year}.pdf"
+    name = f"{ctx.container.paper_sources.get_vietnamese_label('paper', kind)} {candidature.year}.pdf"
     upload = UploadFile(BytesIO(pdf), size=len(pdf), filename=name)
     return await ctx.container.store_upload(upload, kind, ctx.actor.account_id, ctx.now)
 

@@ -32,7 +32,7 @@ from api.services.visibility import check_visible, may_read_nomination, may_read
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseListRow,
+    CaseIndexRow,
     CaseOrder,
     NominationFilter,
     sort_urgent_first,
@@ -59,7 +59,7 @@ router = APIRouter(route_class=SnapshotRoute)
 
 
 def list_user_todos(ctx: PageContext) -> tuple[Todo, ...]:
-    return ctx.container.records.list_todos(ctx.actor, ctx.now)
+    return ctx.container.case_queries.list_todos(ctx.actor, ctx.now)
 
 
 @router.get("/tasks")
@@ -80,8 +80,8 @@ class TodoGroup:
 
 
 def _render_standing_body_home(ctx: PageContext) -> Response:
-    params, records = ctx.query_params, ctx.container.records
-    sorts, task_filter = records.count_by_category(ctx.actor, ctx.now), _parse_queue_filter(params)
+    params, queries = ctx.query_params, ctx.container.case_queries
+    sorts, task_filter = queries.count_by_category(ctx.actor, ctx.now), _parse_queue_filter(params)
     first = parse_count_or_none(params.get("from", "")) or 0
     tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
@@ -103,14 +103,14 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         acts=list_allowed_bulk_acts(ctx),
         letters=_count_cases_by_letter_agency(ctx, tasks),
         peek=_build_case_preview(ctx, tasks),
-        sittings=records.list_open_sittings(ctx.visibility) if is_secretary else (),
+        sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else (),
         last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
         unplanned_blocs=_list_blocs_without_year(ctx),
     )
 
 
 def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
-    latest = ctx.container.records.list_sittings(limit=SITTINGS_READ, visible_to=ctx.visibility).items
+    latest = ctx.container.case_queries.list_sittings(limit=SITTINGS_READ, visible_to=ctx.visibility).items
     return next((one for one in latest if one.stage is SittingStage.CONCLUDED), None)
 
 
@@ -155,7 +155,7 @@ def _parse_queue_filter(params: QueryParams) -> TodoCategory:
 def _list_queued_tasks(ctx: PageContext, offset: int = 0, limit: int | None = None) -> tuple[Todo, ...]:
     params = ctx.query_params
     order = parse_sort_order(params, CaseOrder.DUE)
-    return ctx.container.records.list_todos(
+    return ctx.container.case_queries.list_todos(
         ctx.actor, ctx.now, _parse_queue_filter(params), order.by, turned=order.turned, start=offset, limit=limit
     )
 
@@ -196,7 +196,7 @@ def _group_tasks_by_urgency(ctx: PageContext, tasks: Sequence[Todo]) -> Iterator
 
 def _is_any_case_awaiting_council(ctx: PageContext) -> bool:
     awaiting = NominationFilter(stages=STAGES_BY_STATION["to_council"], visible_to=ctx.visibility)
-    return bool(ctx.container.records.list_nomination_rows(awaiting, limit=1).items)
+    return bool(ctx.container.case_queries.list_nomination_rows(awaiting, limit=1).items)
 
 
 @dataclass(frozen=True)
@@ -223,11 +223,11 @@ def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview 
     because = source.source if source else ""
     if todo.case is None:
         return CasePreview(todo, because)
-    case = ctx.container.records.get_nomination(todo.case.id)
+    case = ctx.container.case_queries.get_nomination(todo.case.id)
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
-    round_ = ctx.container.records.find_rounds_by_id([case.round_id]).get(case.round_id)
+    round_ = ctx.container.case_queries.find_rounds_by_id([case.round_id]).get(case.round_id)
     place, score = find_rank_and_score(case, round_)
-    papers = sort_dossier_versions(case, ctx.container.records.list_chain_entries(case.chain)).current
+    papers = sort_dossier_versions(case, ctx.container.case_queries.list_chain_entries(case.chain)).current
     return CasePreview(todo, because, case, place, score, _count_eligibility_results(ctx, case), len(papers))
 
 
@@ -274,14 +274,14 @@ MAX_SIMILAR_CASES_LISTED = 3
 
 def _render_unit_home(ctx: PageContext) -> Response:
     units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
-    records = ctx.container.records
+    queries = ctx.container.case_queries
     under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=ctx.visibility)
     honoured = NominationFilter(unit_ids=units, stages=STAGES_BY_STATION["honoured"], visible_to=ctx.visibility)
     rounds = _list_own_open_rounds(ctx)
-    cases = records.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
+    cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _find_next_leader_task(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
     missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
-    # Mending a dossier no longer helps once the bloc votes without it.
+    # DossierReturn a dossier no longer helps once the bloc votes without it.
     waiting = [
         one
         for one in list_user_todos(ctx)
@@ -304,13 +304,13 @@ def _render_unit_home(ctx: PageContext) -> Response:
         cases=alike[:MOST_SHOWN],
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
         sent=Counter(one.round_id for one in cases),
-        honours=records.list_nomination_rows(honoured, limit=HONOURS_SHOWN).items if units else (),
+        honours=queries.list_nomination_rows(honoured, limit=HONOURS_SHOWN).items if units else (),
         stations=[*OPEN_STATIONS, "honoured"],
         step_of={stage: n for n, stages in enumerate(OPEN_STATIONS.values()) for stage in stages},
     )
 
 
-def _collapse_similar_cases(cases: Sequence[CaseListRow]) -> list[tuple[CaseListRow, int]]:
+def _collapse_similar_cases(cases: Sequence[CaseIndexRow]) -> list[tuple[CaseIndexRow, int]]:
     found = group_by(sort_urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent))
     return [
         row
@@ -321,12 +321,12 @@ def _collapse_similar_cases(cases: Sequence[CaseListRow]) -> list[tuple[CaseList
 
 def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], ids: Sequence[str]) -> set[str]:
     by_id = {one.id: one for one in rounds}
-    cases = ctx.container.records.find_nominations_by_id(ids).values() if ids else ()
+    cases = ctx.container.case_queries.find_nominations_by_id(ids).values() if ids else ()
     return {one.chain for one in cases if one.round_id in by_id and has_missed_ballot(by_id[one.round_id], one)}
 
 
 def _list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
-    found = ctx.container.records.list_open_rounds(ctx.visibility.round_ids)
+    found = ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids)
     return sorted(found, key=lambda one: (-one.year, vietnamese_sort_key(one.bloc_name)))
 
 
@@ -336,7 +336,7 @@ def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
     years = [
         (extract_bloc_id(one), year) for year in ctx.open_award_years for one in sorted(led) if one.endswith(f"/{year}")
     ]
-    begun = ctx.container.records.find_rounds_by_id(build_round_id(*one) for one in years) if years else {}
+    begun = ctx.container.case_queries.find_rounds_by_id(build_round_id(*one) for one in years) if years else {}
     return [one for one in years if build_round_id(*one) not in begun]
 
 
@@ -360,8 +360,8 @@ def _can_propose_in_round(ctx: PageContext, round_: BlocRound) -> bool:
 def _render_signing_home(ctx: PageContext) -> Response:
     all_todos = list_user_todos(ctx)
     ids = [one.task.subject.removeprefix("decision:") for one in all_todos if _is_signing_task(one)]
-    drafts = ctx.container.records.find_decisions_by_id(ids).values()
-    found = {one.chain: one for one in add_expected_prizes(ctx.container.papers, drafts, ctx.now)}
+    drafts = ctx.container.case_queries.find_decisions_by_id(ids).values()
+    found = {one.chain: one for one in add_expected_prizes(ctx.container.paper_sources, drafts, ctx.now)}
     papers = [(one, found[one.task.subject]) for one in all_todos if _is_signing_task(one)]
     is_clerk = bool(ctx.actor.scopes(Role.RECORDS_CLERK, ctx.now))
     vices = list_vice_chairmen(ctx, ctx.province_id) if ctx.actor.scopes(Role.CHAIRMAN, ctx.now) else []
@@ -374,7 +374,7 @@ def _render_signing_home(ctx: PageContext) -> Response:
         money=sum(decision.total_vnd for _, decision in papers if decision.kind is DecisionKind.GRANT),
         named=sum(len(decision.standing) for _, decision in papers),
         todos=[one for one in all_todos if not _is_signing_task(one)],
-        laid=_list_taskless_paper_drafts(ctx, found) if is_clerk else (),
+        paper_drafts=_list_taskless_paper_drafts(ctx, found) if is_clerk else (),
         archive=f"/provinces/{ctx.province_id}/archive" if is_clerk else "",
     )
 
@@ -387,24 +387,24 @@ def _is_signing_task(todo: Todo) -> bool:
 def _choose_headline_act(ctx: PageContext, first_todo: Todo, decision: Decision) -> str:
     if first_todo.task.act == DecisionAct.SIGN:
         options = build_signing_options(ctx, decision)
-        if options.ways.on_paper and not options.can_sign_digitally:
+        if options.methods.on_paper and not options.can_sign_digitally:
             return SIGN_ON_PAPER
     return first_todo.task.act
 
 
 def _list_taskless_paper_drafts(ctx: PageContext, chains_with_task: Container[str]) -> list[DecisionLine]:
     """List the draft decisions that may be signed on paper and for which the clerk has no task."""
-    policy = ctx.container.papers.office_of.get_document_settings(ctx.province_id).signing
+    policy = ctx.container.paper_sources.office_of.get_document_settings(ctx.province_id).signing
     in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=ctx.visibility)
     return [
         one
-        for one in ctx.container.records.list_decision_rows(in_signing).items
+        for one in ctx.container.case_queries.list_decision_rows(in_signing).items
         if f"decision:{one.id}" not in chains_with_task and policy.get_allowed_methods(one.stage_since).on_paper
     ]
 
 
 def _render_council_home(ctx: PageContext) -> Response:
-    sittings = ctx.container.records.list_open_sittings(ctx.visibility)
+    sittings = ctx.container.case_queries.list_open_sittings(ctx.visibility)
     return ctx.render_page(
         "home/council.html",
         todos=list_user_todos(ctx),

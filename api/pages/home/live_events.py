@@ -31,7 +31,7 @@ def parse_followed_cases(
     for chain in requested:
         case_type, _, subject = chain.partition(":")
         check_visible(may_read_case(ctx.container.database, ctx.visibility, chain), case_type, subject)
-    current = ctx.container.database.watching.get_chain_lengths(requested)
+    current = ctx.container.database.changes.get_chain_lengths(requested)
     parsed = {chain: parse_count_or_none(length) for chain, length in requested.items()}
     return {chain: current.get(chain, 0) if one is None else one for chain, one in parsed.items()}
 
@@ -51,7 +51,7 @@ async def stream_live_events(
 
 def _describe_stage_change(ctx: PageContext, chain: str, entries_seen: int) -> Mapping[str, str | bool]:
     """Describe the last stage change after the first `entries_seen` audit entries, if any."""
-    entries = ctx.container.database.watching.list_entries_after(chain, entries_seen)
+    entries = ctx.container.database.changes.list_entries_after(chain, entries_seen)
     entry = find_last_stage_change(entries)
     if entry is None:
         return {"said": ""}

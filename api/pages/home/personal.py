@@ -27,7 +27,7 @@ def add_bookmark(ctx: SignedIn, form: Form) -> str:
         raise FormError("link_unnamed")
     if len(url) > MAX_STORED_URL_CHARS:
         raise FormError("link_too_long")
-    personal = ctx.container.database.personal
+    personal = ctx.container.database.user_data
     if not personal.save_bookmark(ctx.actor.account_id, name, url):
         raise FormError("links_full", most=str(MAX_BOOKMARKS))
     return url
@@ -36,7 +36,7 @@ def add_bookmark(ctx: SignedIn, form: Form) -> str:
 @router.post("/links/{link_id}/drop")
 @form_route(list_bookmarks, "/links")
 def delete_bookmark(link_id: int, ctx: SignedIn, form: Form) -> None:
-    ctx.container.database.personal.delete_bookmark(ctx.actor.account_id, link_id)
+    ctx.container.database.user_data.delete_bookmark(ctx.actor.account_id, link_id)
 
 
 @router.get("/notices")
@@ -45,11 +45,11 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
 
     The link to the next page therefore carries `new_after`, the timestamp of the visit before.
     """
-    personal, account_id = ctx.container.database.personal, ctx.actor.account_id
+    personal, account_id = ctx.container.database.user_data, ctx.actor.account_id
     if new_after is None:
         seen_at = personal.find_notices_seen_at(account_id)
         new_after = seen_at.timestamp() if seen_at else 0
     if not cursor:
         personal.mark_notices_seen(account_id, ctx.now)
-    notices = ctx.container.records.list_notices(ctx.actor, ctx.now, cursor)
+    notices = ctx.container.case_queries.list_notices(ctx.actor, ctx.now, cursor)
     return ctx.render_page("notices.html", notices=notices, new_after=new_after)

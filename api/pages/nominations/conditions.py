@@ -38,7 +38,7 @@ def confirm_form_facts(
     is_officer = ctx.actor.holds(Role.STANDING_OFFICER, nomination.standing_body_id, ctx.now)
     check_visible(is_officer, "nomination", nomination_id)
     act_ids = {code: [derive_part_act_id(ctx.actor, key, f"{code}:{n}") for n in (1, 2)] for code in typed}
-    is_used = ctx.container.records.has_used_idempotency_key
+    is_used = ctx.container.case_queries.has_used_idempotency_key
     new = {code: fact for code, fact in typed.items() if not is_used(ctx.actor.account_id, act_ids[code][0])}
     for code in new:
         _check_still_offered(ctx, case, form, code)

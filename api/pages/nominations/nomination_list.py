@@ -18,7 +18,7 @@ from api.pages.base.nomination_filter import (
 )
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseListRow,
+    CaseIndexRow,
     CaseOrder,
     Facet,
     NominationFilter,
@@ -38,16 +38,16 @@ router = APIRouter(route_class=SnapshotRoute)
 
 @router.get("/nominations")
 def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
-    params, records = ctx.query_params, ctx.container.records
+    params, queries = ctx.query_params, ctx.container.case_queries
     filters, order = ctx.parse_nomination_filter(params), parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
-    awards = records.count_cases_by_facet(filters, Facet.AWARD)
+    awards = queries.count_cases_by_facet(filters, Facet.AWARD)
     return ctx.render_page(
         "nomination/list.html",
         may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
         cases=_load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE),
         total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
-        years=[(year, str(year)) for year in reversed(records.get_visible_year_range(ctx.visibility))],
+        years=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
         asked=list(_list_active_filters(ctx, params)),
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
         order=order,
@@ -58,15 +58,15 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
 
 def _load_nomination_page(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
-) -> Page[CaseListRow]:
+) -> Page[CaseIndexRow]:
     """Load a page of nominations, with open sudden cases first unless an order or a kind is requested."""
-    page = ctx.container.records.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
+    page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
     if ctx.query_params.get("order") or filters.kind:
         return page
     if not (cursor or page.next_cursor):
         return Page(tuple(sort_urgent_first(page.items)), "")
     sudden = replace(filters, kind=CommendationKind.SUDDEN, is_open=True)
-    first = {one.id: one for one in ctx.container.records.list_nomination_rows(sudden, limit=PAGE_SIZE).items}
+    first = {one.id: one for one in ctx.container.case_queries.list_nomination_rows(sudden, limit=PAGE_SIZE).items}
     others = (one for one in page.items if one.id not in first)
     return Page((*(() if cursor else first.values()), *others), page.next_cursor)
 
@@ -128,7 +128,7 @@ def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
 EXPORT_COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
 
 
-def _build_export_row(ctx: PageContext, case: CaseListRow) -> tuple[Value, ...]:
+def _build_export_row(ctx: PageContext, case: CaseIndexRow) -> tuple[Value, ...]:
     return (
         case.honoured_name,
         case.unit_name,

@@ -67,7 +67,7 @@ class CasePaper:
 def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     """Yield the current papers, new ones and the achievement report first, then earlier versions and generated ones."""
     nomination, folder, dossier = case.nomination, f"{case.address}/papers", case.dossier
-    new = dossier.mending.new_papers if dossier.mending else ()
+    new = dossier.last_return.new_papers if dossier.last_return else ()
     current = sorted(dossier.current, key=lambda one: (one not in new, one.kind != DocumentKind.ACHIEVEMENT_REPORT))
     for paper in (*current, *dossier.replaced):
         name = _format_upload_label(case, ctx, paper, is_new=paper in new and not nomination.is_closed)
@@ -75,7 +75,7 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
         build_preview = partial(_preview_uploaded_paper, ctx, paper)
         yield CasePaper(key, name, file, build_preview, size=paper.size, is_folded=paper in dossier.replaced)
     kinds = {paper.kind for paper in nomination.dossier}
-    of_case = ctx.container.papers, nomination.id
+    of_case = ctx.container.paper_sources, nomination.id
     for kind in reversed(of_nominations.list_nomination_paper_kinds(ctx.visibility, nomination)):
         name, file = ctx.get_label("paper", kind), f"{folder}/{kind}"
         if kind in kinds:
@@ -204,7 +204,7 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
         case,
         "eligibility",
         grounds=grounds,
-        used_said=format_fact,
+        format_used_fact=format_fact,
         awards_of_leaders=list_awards_of_leaders(ctx, case.bloc_round),
     )
 
@@ -261,7 +261,7 @@ def _render_nomination_tab(
 ) -> Response:
     """Render one tab; `done_here` names an act whose form is the tab itself."""
     nomination = case.nomination
-    actor = limit_actor_to_case(ctx.container.records, ctx.actor, nomination, ctx.now)
+    actor = limit_actor_to_case(ctx.container.case_queries, ctx.actor, nomination, ctx.now)
     offered = of_nomination.list_available_requests(nomination, actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)

@@ -45,17 +45,17 @@ _SENDING_ADVICE = {Answer.CANNOT_TELL: "page.proposal.may_send", Answer.NOT_ELIG
 
 
 def validate_and_build_review(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form, facts: Mapping[str, Fact]
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form, facts: Mapping[str, Fact]
 ) -> Review:
     """Build the proposal's review; raise the DomainError that submitting it would raise, if any."""
     summary = form.get_text("summary")
-    check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
-    requirements = gather_award_requirements(ctx, round_, wanted, form)
-    check_candidature_dates(wanted, ctx.today)
-    check_personal_details(wanted.subject_kind, wanted.birth, wanted.staff_number, ctx.today)
-    validate_candidature_get_route(wanted, requirements.rule)
-    check_movement_and_year(ctx.container.database, wanted, requirements.rule, ctx.today)
-    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary, facts)))
+    check_printable(ctx.container.paper_sources.renderer.check_printable, Propose(ctx.actor, summary), candidature)
+    requirements = gather_award_requirements(ctx, round_, candidature, form)
+    check_candidature_dates(candidature, ctx.today)
+    check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, ctx.today)
+    validate_candidature_get_route(candidature, requirements.rule)
+    check_movement_and_year(ctx.container.database, candidature, requirements.rule, ctx.today)
+    return Review(tuple(_list_review_rows(ctx, round_, candidature, requirements, summary, facts)))
 
 
 def check_required_papers(

@@ -29,7 +29,7 @@ from suyton.papers.merits import format_merit_citation
 class AwardRequirements:
     """The requirements of an award on the chosen ground, and how the record meets them."""
 
-    wanted: Candidature
+    candidature: Candidature
     rule: AwardRule
     rulebook: Rulebook
     subjects: tuple[SubjectKind, ...]
@@ -98,7 +98,7 @@ def gather_award_requirements(
         tuple({one.id: one for one in records.record(known.id).initiatives}.values()) if known else (),
         ()
         if candidature.kind is CommendationKind.MERIT
-        else ctx.container.records.list_unit_achievements(candidature.unit_id),
+        else ctx.container.case_queries.list_unit_achievements(candidature.unit_id),
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _estimate_prize_vnd(ctx, rule, rulebook, candidature),
         list_draft_allowances(ctx.container.database, _set_achievement_id(ctx, case)),
@@ -120,7 +120,7 @@ def _get_venue_and_rulebook(
     ctx: PageContext, round_: BlocRound | None, candidature: Candidature
 ) -> tuple[BlocRound | Province, Rulebook]:
     """Return the round or province in which the case would open, and its rulebook."""
-    venue = round_ or ctx.container.records.get_province_of_unit(candidature.unit_id)
+    venue = round_ or ctx.container.case_queries.get_province_of_unit(candidature.unit_id)
     return venue, choose_nomination_rulebook(ctx.container.rulebooks, candidature, venue, ctx.today)
 
 
@@ -138,7 +138,7 @@ def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
     if not case.achievement_name:
         return case
     typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)
-    known = ctx.container.records.list_unit_achievements(case.unit_id)
+    known = ctx.container.case_queries.list_unit_achievements(case.unit_id)
     return replace(case, achievement_id=match_or_create_achievement_id(typed, known).achievement_id)
 
 
@@ -154,9 +154,9 @@ def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, c
 def get_first_reviewing_body_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
     if round_ is not None:
         return ctx.name_lookup.get_bloc_name(round_.bloc_id)
-    first = requirements.rule.route(requirements.wanted.kind, within=requirements.is_named)[0]
+    first = requirements.rule.route(requirements.candidature.kind, within=requirements.is_named)[0]
     if first is Station.APPRAISAL:
-        return ctx.container.records.get_province_of_unit(requirements.wanted.unit_id).standing_body_name
+        return ctx.container.case_queries.get_province_of_unit(requirements.candidature.unit_id).standing_body_name
     return ctx.get_label("station", first)
 
 

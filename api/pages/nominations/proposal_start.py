@@ -94,7 +94,7 @@ def render_proposal_start(
 
 def format_opening_year(ctx: PageContext, opening: AwardOpening) -> str:
     """Format the year, as a school year if the unit's rules count those."""
-    rules = ctx.container.rulebooks.in_force(ctx.container.records.get_province_of_unit(opening.unit_id).id)
+    rules = ctx.container.rulebooks.in_force(ctx.container.case_queries.get_province_of_unit(opening.unit_id).id)
     rulebook = (
         ctx.container.rulebooks.of(opening.round)
         if opening.round
@@ -114,7 +114,7 @@ def _find_nominee(ctx: PageContext, unit_id: str) -> Nominee:
     name = " ".join(params.get("subject_name", "").split())
     unit = records.subject(unit_id)
     unit_names = ctx.name_lookup.unit_histories.get_history(unit_id).all_names
-    province = ctx.container.records.get_province_of_unit(unit_id)
+    province = ctx.container.case_queries.get_province_of_unit(unit_id)
     if (kind is None and not name) or is_name_of_unit(name, unit_names, province.name):
         return Nominee("", unit.kind, record=unit)
     if kind is None:  # a name was typed, and the preselected “the unit itself” was left
@@ -150,7 +150,7 @@ def _suggest_awards(
     )
     unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
     return list_award_suggestions(
-        container.records, container.rulebooks, openings, candidature, record, unit_kind, ctx.today
+        container.case_queries, container.rulebooks, openings, candidature, record, unit_kind, ctx.today
     )
 
 
@@ -159,7 +159,7 @@ def _list_awards_awaiting_bloc(ctx: PageContext, openings: Sequence[AwardOpening
     unit_id = occasion.unit_id
     if any(one.round and (one.unit_id, one.year) == (unit_id, occasion.year) for one in openings):
         return []
-    rules = ctx.container.rulebooks.in_force(ctx.container.records.get_province_of_unit(unit_id).id)
+    rules = ctx.container.rulebooks.in_force(ctx.container.case_queries.get_province_of_unit(unit_id).id)
     rulebook = rules.select_rulebook_for_case(occasion.kind, occasion.year, ctx.today)
     unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
     return [one.id for one in list_awards_open_to_unit_kind(unit_kind, rulebook, occasion.kind, in_bloc=True)]

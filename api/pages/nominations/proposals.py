@@ -84,7 +84,7 @@ def build_proposal_form_url(round_: BlocRound | None, candidature: Candidature) 
 
 def list_proposable_awards(ctx: PageContext) -> list[OpenAwards]:
     found = list_awards_proposable_today(
-        ctx.container.records, ctx.container.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
+        ctx.container.case_queries, ctx.container.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
     )
     return [OpenAwards(**vars(opening)) for opening in found]
 
@@ -122,7 +122,7 @@ def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
     """Return the first award that the unit is not yet proposed for, or else the first of all."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
     ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
-    existing = ctx.container.records.find_nominations_by_id(ids)
+    existing = ctx.container.case_queries.find_nominations_by_id(ids)
     unproposed = (award for case, award in ids.items() if case not in existing)
     return next(unproposed, opening.awards[0].id)
 
@@ -173,21 +173,25 @@ def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
-def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, draft_id: str) -> Response:
-    requirements = gather_award_requirements(ctx, round_, wanted, ctx.submitted_form)
-    unit_kind = ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind
-    cut_off = requirements.rule.cut_off_for(wanted.kind, unit_kind)
-    movement = replace(wanted, achievement_id=slugify_name(wanted.achievement_name) or wanted.achievement_id)
+def _render_proposal_form(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, draft_id: str
+) -> Response:
+    requirements = gather_award_requirements(ctx, round_, candidature, ctx.submitted_form)
+    unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
+    cut_off = requirements.rule.cut_off_for(candidature.kind, unit_kind)
+    movement = replace(
+        candidature, achievement_id=slugify_name(candidature.achievement_name) or candidature.achievement_id
+    )
     return ctx.render_page(
         "nomination/proposal.html",
         round=round_,
         asked=requirements,
-        drafts=build_links_to_unsigned_papers(round_, requirements.wanted, draft_id),
-        wanted=requirements.wanted,
+        drafts=build_links_to_unsigned_papers(round_, requirements.candidature, draft_id),
+        candidature=requirements.candidature,
         goes_to=get_first_reviewing_body_name(ctx, round_, requirements),
-        here=build_proposal_form_url(round_, wanted).partition("?")[0],
+        here=build_proposal_form_url(round_, candidature).partition("?")[0],
         draft_id=draft_id,
-        movement_summary=_find_movement_summary(ctx, wanted),
+        movement_summary=_find_movement_summary(ctx, candidature),
         parse_fact_code=parse_needed_fact_code,
         describe_fact=partial(proposal_facts.describe_fact, ctx),
         rating_levels=tuple(RatingLevel),
@@ -195,25 +199,29 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
         for_foreigners=requirements.rule.requires(Measure.FOREIGNER),
-        asks_for_year=wanted.kind is not CommendationKind.MERIT
-        and wanted.year != derive_achievement_year(wanted.stated_last_day, ctx.today),
-        is_year_just_begun=has_merit_year_just_begun(wanted.kind, wanted.achievement_period[1], ctx.today),
+        asks_for_year=candidature.kind is not CommendationKind.MERIT
+        and candidature.year != derive_achievement_year(candidature.stated_last_day, ctx.today),
+        is_year_just_begun=has_merit_year_just_begun(candidature.kind, candidature.achievement_period[1], ctx.today),
         asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
-        namesakes=list_namesake_options(ctx, round_, wanted),
-        reads_record=may_read_unit_data(ctx.visibility, wanted.record_unit_id),
-        printed=format_printed_name(ctx, wanted),
-        last_day=cut_off.day_of(wanted.year) if cut_off else ctx.container.database.movements.find_last_day(movement),
-        year_name=ctx.format_award_year(wanted.year, requirements.rulebook.counts_school_years(wanted.kind, unit_kind)),
-        within=_build_member_proposal_url(requirements.rule, wanted) if round_ else "",
+        namesakes=list_namesake_options(ctx, round_, candidature),
+        reads_record=may_read_unit_data(ctx.visibility, candidature.record_unit_id),
+        printed=format_printed_name(ctx, candidature),
+        last_day=cut_off.day_of(candidature.year)
+        if cut_off
+        else ctx.container.database.movements.find_last_day(movement),
+        year_name=ctx.format_award_year(
+            candidature.year, requirements.rulebook.counts_school_years(candidature.kind, unit_kind)
+        ),
+        within=_build_member_proposal_url(requirements.rule, candidature) if round_ else "",
         others=OpenAwards(
-            wanted.unit_id,
-            wanted.year,
-            wanted.kind,
+            candidature.unit_id,
+            candidature.year,
+            candidature.kind,
             list_awards_open_to_unit_kind(
                 unit_kind,
                 requirements.rulebook,
-                wanted.kind,
+                candidature.kind,
                 in_bloc=round_ is not None,
             ),
             round_,
@@ -262,7 +270,7 @@ def download_paper_to_sign(
     if draft := ctx.restore_form_draft():
         form = draft.form
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
-    before_sending = ctx.container.acts.openings.preview_nomination
+    before_sending = ctx.container.acts.opener.preview_nomination
     try:
         case = before_sending(ctx.actor, candidature, form.get_text("summary"))
     except DomainError as error:
@@ -270,7 +278,7 @@ def download_paper_to_sign(
         ctx.refusal = RedisplayedForm(ctx.format_domain_error(error), form, 422, papers=papers)
         return _render_proposal_form(ctx, round_, candidature, draft_id)
     return build_paper_or_page_response(
-        render_paper_for_draft_nomination(ctx.container.papers, case, paper, ending, ctx.reader)
+        render_paper_for_draft_nomination(ctx.container.paper_sources, case, paper, ending, ctx.reader)
     )
 
 
@@ -334,12 +342,14 @@ async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
             readers["papers"] = lambda: check_required_papers(ctx, round_, papers, candidature)
         values = await run_in_threadpool(read_fields_collecting_errors, readers)
         facts = values["facts"]
-        wanted = proposal_facts.add_declared_initiatives(candidature, facts)
-        await require_review_confirmed(ctx, form, partial(validate_and_build_review, ctx, round_, wanted, form, facts))
-        return await ctx.container.acts.openings.propose_nomination(
+        with_initiatives = proposal_facts.add_declared_initiatives(candidature, facts)
+        await require_review_confirmed(
+            ctx, form, partial(validate_and_build_review, ctx, round_, with_initiatives, form, facts)
+        )
+        return await ctx.container.acts.opener.propose_nomination(
             ctx.actor,
             form.idempotency_key,
-            wanted,
+            with_initiatives,
             values["summary"],
             papers,
             allowance_reason=form.get_text("allowance_reason"),

@@ -287,7 +287,7 @@ def show_what_if_check(ctx: SignedIn) -> Response:
         levels=list(RatingLevel),
         records=_list_subject_options(ctx, params.get("subject_id", "")),
         change=parse_needed_fact_code,
-        used_said=partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language),
+        format_used_fact=partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language),
         year=params.get("year") or str(ctx.year),
     )
 
@@ -320,7 +320,7 @@ def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_fact
             ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
         )
         record = with_hypothetical_facts(full_record, record)
-    unit_kind = ctx.container.records.get_unit_histories().find_kind(record.unit_id)
+    unit_kind = ctx.container.case_queries.get_unit_histories().find_kind(record.unit_id)
     preview = preview_route_and_eligibility(record, full_claim, rulebook, ctx.now, unit_kind)
     return WhatIfCheck(rule, claim, relevant_facts, preview)
 
@@ -401,13 +401,13 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         ],
         fields=FACT_FORM_FIELDS,
         words=partial(format_fact, ctx),
-        entries=ctx.container.records.list_chain_entries(subject.chain),
-        readers=ctx.container.database.personal.list_discipline_record_readers(subject_id),
+        entries=ctx.container.case_queries.list_chain_entries(subject.chain),
+        readers=ctx.container.database.user_data.list_discipline_record_readers(subject_id),
     )
 
 
 def _has_school_years(ctx: PageContext, subject: Subject) -> bool:
-    unit_kind = ctx.container.records.get_unit_histories().find_kind(subject.unit_id)
+    unit_kind = ctx.container.case_queries.get_unit_histories().find_kind(subject.unit_id)
     return ctx.rules_in_force.select_rulebook_for_year(ctx.year).counts_school_years(CommendationKind.MERIT, unit_kind)
 
 

@@ -96,8 +96,8 @@ class NominationView:
     def __init__(self, ctx: PageContext, nomination_id: str) -> None:
         """Load the nomination, or raise `Unknown` if the user may not read it."""
         self._ctx = ctx
-        self._records = ctx.container.records
-        self.nomination = get_visible_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
+        self._queries = ctx.container.case_queries
+        self.nomination = get_visible_nomination(self._queries, ctx.visibility, nomination_id, ctx.on)
         self.address = build_case_url(self.nomination.chain)
         self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
@@ -115,7 +115,7 @@ class NominationView:
 
     @cached_property
     def audit_entries(self) -> tuple[SealedEntry, ...]:
-        return self._records.list_chain_entries(self.nomination.chain, self._ctx.visibility)
+        return self._queries.list_chain_entries(self.nomination.chain, self._ctx.visibility)
 
     @cached_property
     def dossier(self) -> DossierVersions:
@@ -159,7 +159,7 @@ class NominationView:
     def _find_attempt(self, nomination_id: str) -> Nomination | None:
         with suppress(Unknown):
             if nomination_id:
-                return get_visible_nomination(self._records, self._ctx.visibility, nomination_id, self._ctx.on)
+                return get_visible_nomination(self._queries, self._ctx.visibility, nomination_id, self._ctx.on)
         return None
 
     @property
@@ -184,12 +184,14 @@ class NominationView:
     def possible_copies(self) -> list[PossibleCopy]:
         if not is_appraising(self._ctx, self.nomination):
             return []
-        return self._ctx.container.database.copies.list_possible_copies(self.nomination, self._ctx.visibility)
+        return self._ctx.container.database.duplicate_dossiers.list_possible_copies(
+            self.nomination, self._ctx.visibility
+        )
 
     @cached_property
     def open_tasks(self) -> tuple[Task, ...]:
         """The tasks on the case and its round or sitting; a unit sees no other unit's."""
-        found = list_nomination_and_parent_tasks(self._records, self.nomination, self._ctx.visibility)
+        found = list_nomination_and_parent_tasks(self._queries, self.nomination, self._ctx.visibility)
         return drop_tasks_of_other_units(found, self.nomination.unit_id) if self.is_own else found
 
     @property
@@ -226,14 +228,14 @@ class NominationView:
 
     @cached_property
     def bloc_round(self) -> BlocRound | None:
-        return find_readable_round(self._records, self._ctx.visibility, self.nomination)
+        return find_readable_round(self._queries, self._ctx.visibility, self.nomination)
 
     @cached_property
     def sitting(self) -> Sitting | None:
         """The sitting that reviews or reviewed the case; only for the central offices."""
         if not self.nomination.sitting_id or not self.is_central:
             return None
-        return self._records.get_sitting(self.nomination.sitting_id)
+        return self._queries.get_sitting(self.nomination.sitting_id)
 
     @cached_property
     def _judgement(self) -> Judgement | None:

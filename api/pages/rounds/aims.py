@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from api.pages.base.act_forms import FormOptions, build_unit_choice
 from api.pages.base.context import PageContext
-from suyton.adapters.persistence.queries.nomination_queries import CaseListRow
+from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow
 from suyton.domain.round.plan import Registration
 
 
@@ -15,7 +15,7 @@ class AwardTarget:
 
     award_id: str
     is_registered: bool
-    case: CaseListRow | None = None
+    case: CaseIndexRow | None = None
 
 
 @dataclass(frozen=True)
@@ -26,17 +26,17 @@ class UnitTargets:
 
 
 def list_unit_award_targets(
-    registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]
+    registrations: Mapping[str, Registration | None], cases: Iterable[CaseIndexRow]
 ) -> list[UnitTargets]:
     """List each unit's registered and nominated awards, the units in `registrations` first."""
-    reached: dict[str, list[CaseListRow]] = {unit: [] for unit in registrations}
+    reached: dict[str, list[CaseIndexRow]] = {unit: [] for unit in registrations}
     for case in cases:
         reached.setdefault(case.unit_id, []).append(case)
     return [_build_unit_award_targets(unit, registrations.get(unit), own) for unit, own in reached.items()]
 
 
 def _build_unit_award_targets(
-    unit: str, registration: Registration | None, cases: Sequence[CaseListRow]
+    unit: str, registration: Registration | None, cases: Sequence[CaseIndexRow]
 ) -> UnitTargets:
     aimed_at = registration.award_ids if registration else ()
     begun = {case.award_id for case in cases}

@@ -68,7 +68,7 @@ def assess_vote_secrecy(
     return assess_ballot_secrecy(paper_count, rules)
 
 
-def may_break_tie(tally: Tally | None, records: CaseQueries) -> bool:
+def may_break_tie(tally: Tally | None, queries: CaseQueries) -> bool:
     """Return whether the chair may be offered the form that breaks a tie.
 
     Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
@@ -76,7 +76,7 @@ def may_break_tie(tally: Tally | None, records: CaseQueries) -> bool:
     """
     if not needs_second_ballot(tally):
         return True
-    return any(records.get_nomination(line.nomination_id).is_closed for line in ties.list_open_ties(tally))
+    return any(queries.get_nomination(line.nomination_id).is_closed for line in ties.list_open_ties(tally))
 
 
 _ACTS_OPENING_A_BALLOT = frozenset(
@@ -88,7 +88,9 @@ def may_offer_undo(ctx: PageContext, case: BlocRound | Sitting) -> bool:
     """Return whether the user may undo the case's last act; a ballot's opening only until somebody has voted."""
     if not (case.last_act and may_undo_last_act(case, ctx.actor_for_forms, ctx.now)):
         return False
-    opened = ctx.container.records.list_ballot_views(case.chain) if case.last_act.act in _ACTS_OPENING_A_BALLOT else ()
+    opened = (
+        ctx.container.case_queries.list_ballot_views(case.chain) if case.last_act.act in _ACTS_OPENING_A_BALLOT else ()
+    )
     return not any(one.stage is BallotStage.OPEN and one.turnout.cast for one in opened)
 
 
@@ -124,7 +126,7 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         "secrecy": assess_ballot_secrecy(len(ballot.roll), [line.rule for line in ballot.rules]),
         "parts": split_paper_by_award(ballot.slate, ballot.rules),
         "known": load_candidate_profiles(ctx, ballot.slate),
-        "gone": _find_removed_candidates(ctx.container.records, ballot.owner),
+        "gone": _find_removed_candidates(ctx.container.case_queries, ballot.owner),
     }
     if voter is not None:
         return ctx.render_page(
@@ -133,9 +135,9 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
             voter=voter,
             own=list_recused_nominations(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
-            numbers=_get_candidate_numbers(ctx.container.records, ballot),
+            numbers=_get_candidate_numbers(ctx.container.case_queries, ballot),
         )
-    entries = ctx.container.records.list_chain_entries(f"ballot:{ballot_id}")
+    entries = ctx.container.case_queries.list_chain_entries(f"ballot:{ballot_id}")
     return ctx.render_page(
         "ballot/page.html",
         **facts,
@@ -143,29 +145,29 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
         ties_by_scores=[*ties.list_ties_settled_by_scores(view.tally, ballot.rules)] if view.tally else [],
         entries=entries,
-        opinions_due_at=_find_opinion_deadline(ctx.container.records, ballot),
+        opinions_due_at=_find_opinion_deadline(ctx.container.case_queries, ballot),
         receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
     )
 
 
 def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
-    return get_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
+    return get_visible_ballot(ctx.container.case_queries, ctx.visibility, ballot_id)
 
 
-def _find_opinion_deadline(records: CaseQueries, ballot: Ballot) -> datetime | None:
+def _find_opinion_deadline(queries: CaseQueries, ballot: Ballot) -> datetime | None:
     """Return until when a sitting's count waits for written opinions; None if it waits for none."""
     case_type, _, owner_id = ballot.owner.partition(":")
     if case_type != "sitting":
         return None
-    sitting = records.get_sitting(owner_id)
+    sitting = queries.get_sitting(owner_id)
     return sitting.closes_at if sitting.stage is SittingStage.VOTING and list_seats_owing_opinion(sitting) else None
 
 
-def _get_candidate_numbers(records: CaseQueries, ballot: Ballot) -> Mapping[str, int]:
+def _get_candidate_numbers(queries: CaseQueries, ballot: Ballot) -> Mapping[str, int]:
     """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
     case_type, _, owner_id = ballot.owner.partition(":")
     if case_type == "sitting":
-        return records.get_sitting(owner_id).numbers
+        return queries.get_sitting(owner_id).numbers
     return {one.nomination_id: number for number, one in enumerate(ballot.slate, 1)}
 
 
@@ -178,14 +180,14 @@ class CandidateExit:
     is_displaced: bool = False
 
 
-def _find_removed_candidates(records: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
+def _find_removed_candidates(queries: CaseQueries, round_or_sitting_chain: str) -> dict[str, CandidateExit]:
     case_type, _, owner_id = round_or_sitting_chain.partition(":")
     if case_type == "round":
-        withdrawn = records.get_round(owner_id).withdrawn
+        withdrawn = queries.get_round(owner_id).withdrawn
         return {
             one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at, one.is_displaced) for one in withdrawn
         }
-    set_aside = records.get_sitting(owner_id).set_aside
+    set_aside = queries.get_sitting(owner_id).set_aside
     return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 
 
@@ -247,7 +249,7 @@ def show_ballot_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Respons
     """Recount and show the published result; `paper` is a receipt's hash to look up."""
     view = _get_visible_ballot(ctx, ballot_id)
     try:
-        published = ctx.container.database.box.published(ballot_id)
+        published = ctx.container.database.ballot_box.published(ballot_id)
     except Unknown:  # counted before papers were encrypted: only totals were stored
         return ctx.render_page("ballot/count.html", ballot=view.ballot, published=None)
     ballot, wording, paper = published.ballot, ctx.container.wording, paper.strip()
@@ -279,8 +281,8 @@ RECEIPTS_SHOWN = 100
 
 @receipts_router.get("/receipts")
 def list_own_vote_receipts(ctx: SignedIn) -> Response:
-    records = ctx.container.records
-    found = list_vote_receipts(records, ctx.actor, ctx.now)
+    queries = ctx.container.case_queries
+    found = list_vote_receipts(queries, ctx.actor, ctx.now)
     newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]
-    ballots = {one.ballot_id: records.get_ballot_view(one.ballot_id) for one in newest}
+    ballots = {one.ballot_id: queries.get_ballot_view(one.ballot_id) for one in newest}
     return ctx.render_page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)

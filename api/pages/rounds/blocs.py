@@ -27,18 +27,18 @@ router = APIRouter(prefix="/blocs", route_class=SnapshotRoute)
 
 @router.get("")
 def list_blocs(ctx: SignedInAsOfDay) -> Response:
-    records = ctx.queries_as_of_day
-    latest = records.find_latest_round_per_bloc(ctx.visibility)
+    queries = ctx.queries_as_of_day
+    latest = queries.find_latest_round_per_bloc(ctx.visibility)
     creation_acts = ROTATION.open_acts(
         BlocYearStage.NEW, ctx.actor_for_forms, build_unit_manager_scopes(ctx.actor_for_forms, ctx.now), ctx.now
     )
     return ctx.render_page(
         "bloc/list.html",
         # For a past day, a bloc is known only through its rounds.
-        blocs=[one for one in records.list_blocs() if not ctx.on or one.id in latest],
+        blocs=[one for one in queries.list_blocs() if not ctx.on or one.id in latest],
         latest=latest,
         founds=creation_acts,
-        untold=records.count_cases_without_snapshot("round", ctx.visibility),
+        count_without_snapshot=queries.count_cases_without_snapshot("round", ctx.visibility),
     )
 
 
@@ -52,10 +52,10 @@ async def create_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 @router.get("/{bloc_id}")
 def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
-    records = ctx.container.records
-    bloc = records.get_bloc(bloc_id)
-    rounds = {one.year: one for one in records.list_rounds(bloc_id=bloc_id).items}
-    years = records.list_bloc_years(bloc_id)
+    queries = ctx.container.case_queries
+    bloc = queries.get_bloc(bloc_id)
+    rounds = {one.year: one for one in queries.list_rounds(bloc_id=bloc_id).items}
+    years = queries.list_bloc_years(bloc_id)
     years_to_appoint = _list_years_to_appoint_leaders(ctx, bloc, years, set(rounds))
     requested_year = parse_year(ctx.get_form_or_query_value("year"))
     year = requested_year if requested_year in years_to_appoint else next(iter(years_to_appoint), 0)
@@ -83,7 +83,7 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
 
 
 def choose_year_to_plan(ctx: PageContext) -> int:
-    return find_year_to_plan(ctx.container.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
+    return find_year_to_plan(ctx.container.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
 
 
 def _list_years_to_appoint_leaders(
@@ -111,7 +111,7 @@ def _list_units_without_bloc(ctx: PageContext, plan: BlocYear) -> tuple[str, ...
 
 
 def _can_appoint_bloc_leaders(ctx: PageContext, bloc: Bloc) -> bool:
-    province = ctx.container.records.get_province(bloc.province_id)
+    province = ctx.container.case_queries.get_province(bloc.province_id)
     role_scopes = build_role_scopes(province.standing_body_id, province.id)
     return bool(ROTATION.open_acts(BlocYearStage.PLANNED, ctx.actor, role_scopes, ctx.now))
 
@@ -126,7 +126,7 @@ def _can_open_round(ctx: PageContext, bloc_id: str, year: int) -> bool:
 @form_route(show_bloc)
 async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     opening = parse_case_opening_request(form, YearWithScores, bloc_id=bloc_id)
-    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
+    return await ctx.container.acts.opener.open_case(ctx.actor, form.idempotency_key, opening)
 
 
 @router.post("/{bloc_id}/launches")
@@ -135,7 +135,7 @@ async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 async def open_round_with_plan(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a plan under which its units register."""
     opening = parse_case_opening_request(form, YearWithPlan, await store_uploaded_files(ctx, form), bloc_id=bloc_id)
-    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
+    return await ctx.container.acts.opener.open_case(ctx.actor, form.idempotency_key, opening)
 
 
 @router.post("/{bloc_id}/leaders")

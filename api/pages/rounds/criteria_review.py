@@ -10,7 +10,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import Form, read_posted_form
 from api.pages.rounds import rounds, score_tables
 from api.web.routing import SnapshotRoute
-from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
+from suyton.adapters.spreadsheets.score_table_reading import TypedCriterion
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.criteria_review import CriterionAdvice, analyse_score_criteria

@@ -29,10 +29,10 @@ from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.criteria_lists import (
-    CriteriaList,
+from suyton.adapters.spreadsheets.score_table_reading import (
     SkippedRow,
     TypedCriterion,
+    TypedScoreTable,
     parse_pasted_criteria,
     read_criteria,
 )
@@ -75,7 +75,7 @@ def parse_editor_rows(form: Form) -> list[TypedCriterion]:
     return [row for row in rows if not row.is_blank]
 
 
-def read_submitted_criteria(ctx: PageContext, form: Form) -> CriteriaList:
+def read_submitted_criteria(ctx: PageContext, form: Form) -> TypedScoreTable:
     """Read the uploaded file if any, else the editor's rows and then pasted rows; raise FormError if invalid."""
     try:
         for _, upload in form.uploads_with_paper_kind:
@@ -161,7 +161,7 @@ async def preview_score_table_total(round_id: str, ctx: SignedIn) -> Response:
 
 
 def _find_earlier_round_with_table(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
-    bloc_rounds = ctx.container.records.list_rounds(bloc_id=round_.bloc_id).items
+    bloc_rounds = ctx.container.case_queries.list_rounds(bloc_id=round_.bloc_id).items
     before = [one for one in bloc_rounds if one.year < round_.year and one.table is not None]
     return max(before, key=lambda one: one.year, default=None)
 

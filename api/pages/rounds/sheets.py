@@ -34,7 +34,7 @@ files_router = APIRouter(prefix="/rounds/{round_id}/sheets/{unit_id}", route_cla
 @files_router.get("/file")
 def download_score_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.get_visible_round(round_id)
-    sheet = web_files.build_self_score_sheet(ctx.container.records, round_, unit_id)
+    sheet = web_files.build_self_score_sheet(ctx.container.case_queries, round_, unit_id)
     return web_files.build_score_sheet_xlsx_response(sheet, ctx.container.wording, ctx.language)
 
 
@@ -51,7 +51,7 @@ def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: 
     try:
         form.check_csrf_and_text_limits(ctx.csrf)
         upload = form.require_uploaded_file("file")
-        sheet = web_files.build_self_score_sheet(ctx.container.records, ctx.get_visible_round(round_id), unit_id)
+        sheet = web_files.build_self_score_sheet(ctx.container.case_queries, ctx.get_visible_round(round_id), unit_id)
         parsed = ParsedSheetFile(sheet_reading.parse_score_sheet_file(upload.file, sheet))
     except FormError as error:
         ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)

@@ -10,7 +10,7 @@ from api.schemas.people import LinkShown, PasswordChange
 from api.schemas.responses import Listed
 from api.services.visibility import check_administers_account, get_staff_province_id
 from api.web.auth.identity import SignedIn, change_password
-from api.web.container import AppContainer, DatabaseDep, RecordsDep
+from api.web.container import AppContainer, CaseQueriesDep, DatabaseDep
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.transactions import require_found
@@ -21,9 +21,9 @@ router = APIRouter(prefix="/people", tags=["people"], route_class=JsonRoute)
 
 
 @router.get("", summary="Who works for the province", responses=describe_list(examples.PERSON, errors.Unknown))
-def list_staff(caller: SignedIn, records: RecordsDep, database: DatabaseDep, page: OptionalPage) -> Listed[Person]:
+def list_staff(caller: SignedIn, queries: CaseQueriesDep, database: DatabaseDep, page: OptionalPage) -> Listed[Person]:
     """List all staff by name, including those who have left. For the province's central offices."""
-    province_id = get_staff_province_id(records.list_provinces(), caller.actor, caller.at)
+    province_id = get_staff_province_id(queries.list_provinces(), caller.actor, caller.at)
     return cut_page(database.people.list_province_staff(province_id), page)
 
 

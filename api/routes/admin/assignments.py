@@ -9,7 +9,7 @@ from api.routes.paging import OptionalPage, cut_page
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey, SignedIn
-from api.web.container import ActsDep, DatabaseDep, RecordsDep
+from api.web.container import ActsDep, CaseQueriesDep, DatabaseDep
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -24,10 +24,10 @@ _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 
 @assignments_router.get("", summary="Signing authorities", responses=describe_list(examples.ASSIGNMENT))
 def list_signing_assignments(
-    caller: SignedIn, database: DatabaseDep, records: RecordsDep, page: OptionalPage
+    caller: SignedIn, database: DatabaseDep, queries: CaseQueriesDep, page: OptionalPage
 ) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
-    by_province = (database.accounts.list_signing_assignments(one.id) for one in records.list_provinces())
+    by_province = (database.accounts.list_signing_assignments(one.id) for one in queries.list_provinces())
     return cut_page([assignment for found in by_province for assignment in found], page)
 
 

@@ -16,7 +16,7 @@ from api.schemas.responses import Listed
 from api.services.papers.sources import PDF
 from api.services.visibility import check_visible, get_own_signing_certificate
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
-from api.web.container import ActsDep, AppContainer, Container, DatabaseDep, PapersDep
+from api.web.container import ActsDep, AppContainer, Container, DatabaseDep, PaperSourcesDep
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_errors, describe_list
@@ -107,7 +107,7 @@ add_act_routes(certificates_router, [Unbind])
     responses=describe_errors(errors.Unknown),
 )
 def download_signing_test_page(
-    fingerprint: str, caller: SignedIn, database: DatabaseDep, papers: PapersDep
+    fingerprint: str, caller: SignedIn, database: DatabaseDep, papers: PaperSourcesDep
 ) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 

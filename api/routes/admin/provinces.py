@@ -19,7 +19,7 @@ from api.services.queries.retention import (
 from api.services.visibility import check_is_province_staff, check_visible
 from api.services.years import get_year_under_review
 from api.web.auth.identity import SignedIn
-from api.web.container import AppContainer, DatabaseDep, PapersDep, RecordsDep, RulebooksDep
+from api.web.container import AppContainer, CaseQueriesDep, DatabaseDep, PaperSourcesDep, RulebooksDep
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -34,9 +34,9 @@ organisation_router = APIRouter(tags=["organisation"], route_class=JsonRoute)
 @organisation_router.get(
     "/provinces", name="provinces", summary="The provinces", responses=describe_list(examples.PROVINCE)
 )
-def list_provinces(caller: SignedIn, records: RecordsDep, page: OptionalPage) -> Listed[Province]:
+def list_provinces(caller: SignedIn, queries: CaseQueriesDep, page: OptionalPage) -> Listed[Province]:
     """List all provinces, without pagination."""
-    return cut_page(records.list_provinces(), page)
+    return cut_page(queries.list_provinces(), page)
 
 
 provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_class=JsonRoute)
@@ -49,13 +49,13 @@ provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_c
     responses=describe(examples.OFFICE, errors.Unknown),
 )
 def get_printed_office_details(
-    province_id: str, caller: SignedIn, records: RecordsDep, papers: PapersDep
+    province_id: str, caller: SignedIn, queries: CaseQueriesDep, papers: PaperSourcesDep
 ) -> OfficeShown:
     """Get the office details printed on papers.
 
     An update replaces all of the province's settings, so copy ``own`` from this response, edit it and send it.
     """
-    check_is_province_staff(records.list_provinces(), caller.actor, province_id, caller.at)
+    check_is_province_staff(queries.list_provinces(), caller.actor, province_id, caller.at)
     offices = papers.office_of
     return OfficeShown(offices(province_id).overridable_details, offices.get_document_settings(province_id).office)
 
@@ -67,12 +67,12 @@ def get_printed_office_details(
     responses=describe({"QĐ-UBND": 948, "TTr-UBND": 12}, errors.Unknown),
 )
 def get_next_paper_numbers(
-    province_id: str, caller: SignedIn, records: RecordsDep, papers: PapersDep, database: DatabaseDep
+    province_id: str, caller: SignedIn, queries: CaseQueriesDep, papers: PaperSourcesDep, database: DatabaseDep
 ) -> Mapping[str, int]:
     """Get this year's next document number in each number series, keyed by the series' symbol."""
-    check_is_province_staff(records.list_provinces(), caller.actor, province_id, caller.at)
+    check_is_province_staff(queries.list_provinces(), caller.actor, province_id, caller.at)
     symbols = papers.office_of(province_id).number_series_symbols
-    return database.centres.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
+    return database.province_settings.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
 
 
 @provinces_router.get(
@@ -83,8 +83,8 @@ def get_next_paper_numbers(
 )
 def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer) -> SigningShown:
     """Get the signing mode: digital, on paper, or both. Acts of an unused mode are refused."""
-    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
-    policy = container.papers.office_of.get_document_settings(province_id).signing
+    check_is_province_staff(container.case_queries.list_provinces(), caller.actor, province_id, caller.at)
+    policy = container.paper_sources.office_of.get_document_settings(province_id).signing
     return SigningShown(policy.mode, policy.chosen_at, container.has_key(caller.actor.account_id))
 
 
@@ -99,7 +99,7 @@ def list_dossiers_to_archive(
     year: Year,
     caller: SignedIn,
     visibility: CallerVisibility,
-    records: RecordsDep,
+    queries: CaseQueriesDep,
     database: DatabaseDep,
     rulebooks: RulebooksDep,
     page: OptionalPage,
@@ -108,7 +108,7 @@ def list_dossiers_to_archive(
 
     For users who may read the whole province.
     """
-    check_visible(visibility.can_read_whole_province(province_id), "province", records.get_province(province_id).id)
+    check_visible(visibility.can_read_whole_province(province_id), "province", queries.get_province(province_id).id)
     found = list_awaiting_handover(database, rulebooks, province_id, year, caller.today_in_vietnam)
     items = [
         DossierShown(
@@ -129,9 +129,11 @@ def list_dossiers_to_archive(
     summary="Provincial rules",
     responses=describe_errors(errors.Unknown),
 )
-def get_provincial_rules(province_id: str, caller: SignedIn, database: DatabaseDep, records: RecordsDep) -> OwnRules:
+def get_provincial_rules(
+    province_id: str, caller: SignedIn, database: DatabaseDep, queries: CaseQueriesDep
+) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""
-    return database.rulebooks.get_province_rules(records.get_province(province_id).id)
+    return database.rulebooks.get_province_rules(queries.get_province(province_id).id)
 
 
 add_case_creation_route(
@@ -141,9 +143,9 @@ add_act_routes(provinces_router, (*REQUESTS, *OWN_RULE_REQUESTS))
 
 
 @organisation_router.get("/blocs", name="blocs", summary="The blocs", responses=describe_list(examples.BLOC))
-def list_blocs(caller: SignedIn, records: RecordsDep, page: OptionalPage) -> Listed[Bloc]:
+def list_blocs(caller: SignedIn, queries: CaseQueriesDep, page: OptionalPage) -> Listed[Bloc]:
     """List all blocs, without pagination."""
-    return cut_page(records.list_blocs(), page)
+    return cut_page(queries.list_blocs(), page)
 
 
 @organisation_router.get(
@@ -152,9 +154,9 @@ def list_blocs(caller: SignedIn, records: RecordsDep, page: OptionalPage) -> Lis
     summary="A bloc with its years",
     responses=describe(examples.BLOC_DETAILS, errors.Unknown),
 )
-def get_bloc(bloc_id: str, caller: SignedIn, records: RecordsDep) -> BlocShown:
+def get_bloc(bloc_id: str, caller: SignedIn, queries: CaseQueriesDep) -> BlocShown:
     """Get a bloc with each year's leaders and members."""
-    return BlocShown.from_bloc(records.get_bloc(bloc_id), records.list_bloc_years(bloc_id))
+    return BlocShown.from_bloc(queries.get_bloc(bloc_id), queries.list_bloc_years(bloc_id))
 
 
 @organisation_router.get(

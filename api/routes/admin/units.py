@@ -8,7 +8,7 @@ from api.routes.query_params import AsOf, RecordsAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed, UnitNow, UnitShown
 from api.web.auth.identity import SignedIn
-from api.web.container import RecordsDep
+from api.web.container import CaseQueriesDep
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.domain import errors
@@ -26,9 +26,9 @@ def list_units(caller: SignedIn, records: RecordsAsOf, on: AsOf, page: OptionalP
 
 
 @router.get("/{unit_id}", summary="A unit over time", responses=describe(examples.UNIT_DETAILS, errors.Unknown))
-def get_unit(unit_id: str, caller: SignedIn, records: RecordsDep) -> UnitShown:
+def get_unit(unit_id: str, caller: SignedIn, queries: CaseQueriesDep) -> UnitShown:
     """Get a unit with all its names in order, and its merger or dissolution if any."""
-    return UnitShown.from_unit_histories(records.get_unit_histories(), unit_id, caller.today_in_vietnam)
+    return UnitShown.from_unit_histories(queries.get_unit_histories(), unit_id, caller.today_in_vietnam)
 
 
 add_case_creation_route(router, FoundUnit, service=lambda acts: acts.units.create_unit)

@@ -36,7 +36,7 @@ class AssignmentActs:
         """Return the id of the actor's province, or "", which the domain refuses."""
         if request.paper:
             with suppress(Unknown):
-                return get_staff_province_id(self.database.records.list_provinces(), request.actor, at)
+                return get_staff_province_id(self.database.case_queries.list_provinces(), request.actor, at)
         return next(iter(request.actor.scopes(Role.CHAIRMAN, at)), "")
 
     def _record_assignment(self, actor: Actor, key: str, request: Assign) -> Receipt:

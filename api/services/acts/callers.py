@@ -28,7 +28,7 @@ def find_managed_province(database: Database, actor: Actor, at: datetime) -> tup
     Both are empty if there is none, which the domain then refuses.
     """
     scopes = {*actor.scopes(Role.STANDING_OFFICER, at), *actor.scopes(Role.ADMINISTRATOR, at)}
-    for province in database.records.list_provinces():
+    for province in database.case_queries.list_provinces():
         if scopes & {province.id, province.standing_body_id} and not province.merged_into:
             return province.id, province.standing_body_id
     return "", ""

@@ -20,8 +20,8 @@ class CaseworkActs:
         actor, instead_of = request.actor, request.instead_of or ""
         officer_id = (request.officer_id or actor.account_id) if isinstance(request, AssignOfficer) else ""
         _, act_id, now = get_actor_key_and_time(actor, key)
-        records = self.database.records
-        case = get_visible_nomination(records, compute_visibility(records, actor, now), nomination_id)
+        queries = self.database.case_queries
+        case = get_visible_nomination(queries, compute_visibility(queries, actor, now), nomination_id)
         act = Act(act_id, actor, now, asked=hash_user_input(officer_id, instead_of))
         officer = self._load_officer(officer_id) if officer_id else None
         return self.database.casework.set_officer(case, officer, instead_of, act)

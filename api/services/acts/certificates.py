@@ -75,7 +75,7 @@ class CertificateActs:
         def store(content: bytes, name: str) -> DocumentReference:
             name = sanitize_file_name(name)
             stored = self.store.put(BytesIO(content), "application/octet-stream", name, "authority")
-            self.database.handed_in.record_upload(stored, actor.account_id, name, now)
+            self.database.uploads.record_upload(stored, actor.account_id, name, now)
             return stored
 
         signers = list_possible_signers(self._load_trust(), self.database.certificates.list_files())
@@ -87,7 +87,7 @@ class CertificateActs:
         return EnterAuthority(actor, whole, tuple(parts), dict(self._iter_current_places(signers)))
 
     def _iter_current_places(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
-        for place, file in self.database.centres.list_uploaded_files().items():
+        for place, file in self.database.province_settings.list_uploaded_files().items():
             if place.startswith(f"{CRLS}/"):
                 # An unreadable file, or one with several lists that a release stored whole, keeps its place.
                 with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:

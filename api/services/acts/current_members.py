@@ -70,18 +70,18 @@ class CurrentMembers:
 
     def _map_endings(self, round_: BlocRound, at: datetime) -> dict[str, date]:
         unit_ids = (line.unit_id for line in round_.scores)
-        return self.database.records.get_unit_histories().map_endings(unit_ids, to_local_date(at))
+        return self.database.case_queries.get_unit_histories().map_endings(unit_ids, to_local_date(at))
 
     def _list_nominations(self, round_: BlocRound) -> tuple[Nomination, ...]:
         return self.database.cases.nominations_of_round(round_.id)
 
     def _check_and_name_members(self, round_: BlocRound, request: of_round.ChangeMembers) -> of_round.ChangeMembers:
         request.require_permission(round_, self.now)  # before revealing anything
-        plan, today, records = request.to_bloc_year(round_), to_local_date(self.now), self.database.records
-        units = records.get_unit_histories()
+        plan, today, queries = request.to_bloc_year(round_), to_local_date(self.now), self.database.case_queries
+        units = queries.get_unit_histories()
         joining = [one for one in plan.member_unit_ids if not round_.find_line(one)]
         for unit_id in joining:
-            if records.get_province_of_unit(unit_id).standing_body_id != round_.standing_body_id:
+            if queries.get_province_of_unit(unit_id).standing_body_id != round_.standing_body_id:
                 raise errors.Unknown(noun="unit", id=unit_id)
             units.check_active(unit_id, today)
         check_bloc_year(

@@ -68,23 +68,23 @@ class Acts:
     ) -> None:
         sender, check_text = ActSender(client, database, repairs), papers.renderer.check_printable
         self._file_access = file_access
-        self.openings = CaseOpener(sender, database, rulebooks, file_access, papers.office_of, check_text)
+        self.opener = CaseOpener(sender, database, rulebooks, file_access, papers.office_of, check_text)
         self.signing = SigningActs(
             sender,
             paperwork,
             database.certificates,
-            database.read_papers,
+            database.read_drafts,
             partial(list_base_wages, rulebooks),
-            database.laid_drafts.get_signing_options,
+            database.unsigned_drafts.get_signing_options,
             database.final_checks.check_next_step,
         )
-        self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
+        self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.opener, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
         self.certificates = CertificateActs(database, papers.store, binder, trust, self.perform_act)
         self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
         history_starter = HistoryImportStarter(database.history_imports, client)
-        self.history = HistoryImportActs(database, paperwork.store, history_starter)
+        self.history_imports = HistoryImportActs(database, paperwork.store, history_starter)
         self.movements = MovementActs(database, rulebooks, file_access)
         self.province = ProvinceActs(
             database, rulebooks, papers, sender, wake_revocation_refresher, self.certificates.remember_revocations

@@ -67,7 +67,7 @@ class RequestEnricher:
     file_access: FileAccess
     papers: PaperSources
     sender: ActSender
-    openings: CaseOpener
+    opener: CaseOpener
     signing: SigningActs
 
     async def enrich_request(self, act: SentAct) -> Request[Any]:
@@ -132,7 +132,7 @@ class RequestEnricher:
         if isinstance(request, DestroyDossier):
             return replace(request, keep_until=get_retention_end_date(case, self.rulebooks))
         # Read from the letter, since the first answer overwrites the nomination's own date.
-        letter = self.database.records.find_decisions_by_id([case.decision_id]).get(case.decision_id)
+        letter = self.database.case_queries.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
     def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
@@ -140,7 +140,7 @@ class RequestEnricher:
         case, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
-        entries = self.database.records.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
+        entries = self.database.case_queries.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
         beginning = day_of_receipt.read_beginning(case, entries.get(case.chain, ()))
         if case.round_id:
             return replace(request, beginning=beginning)
@@ -165,16 +165,16 @@ class RequestEnricher:
     def _add_earlier_uses_of_scan(self, request: AnswerConsultation) -> AnswerConsultation:
         if request.paper is None:
             return request
-        entries = self.database.records.list_entries_with_file(request.paper.sha256, ANSWER_TAGS)
+        entries = self.database.case_queries.list_entries_with_file(request.paper.sha256, ANSWER_TAGS)
         return replace(request, scan_uses=tuple(dict.fromkeys(map(ScanUse.from_entry, entries))))
 
     def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
-        now, units = datetime.now(UTC), self.database.records.list_units()
+        now, units = datetime.now(UTC), self.database.case_queries.list_units()
         id_or_name = request.agency_id
         found = next((one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)), None)
         agency = found.id if found else id_or_name
-        name = self.database.records.get_unit(agency).name if found else id_or_name
+        name = self.database.case_queries.get_unit(agency).name if found else id_or_name
         staffed = self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
         if receipt is None and not (staffed or request.letter):
             request.require_permission(self.sender.load_case(act), now)  # before revealing anything
@@ -185,7 +185,7 @@ class RequestEnricher:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
         round_, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(round_, now)  # before revealing anything
-        unit = self.database.records.get_unit_histories().get_history(request.unit_id)
+        unit = self.database.case_queries.get_unit_histories().get_history(request.unit_id)
         name, rulebook = unit.name_on(to_local_date(now)), self.rulebooks.of(round_)
         for award_id in request.award_ids:
             check_award_open_to_unit(rulebook.award(award_id), unit, name)
@@ -195,11 +195,11 @@ class RequestEnricher:
     ) -> Request[Any]:
         if isinstance(request, RecordStandIn):
             return self._add_stand_in_name(act, request)
-        agenda = self.database.records.find_nominations_by_id(
+        agenda = self.database.case_queries.find_nominations_by_id(
             [one.nomination_id for one in self.sender.load_case(act).agenda]
         )
         if isinstance(request, EnterPaperCount | ConfirmPaperCount) and agenda:
-            entries = self.database.records.map_entries_by_chain(
+            entries = self.database.case_queries.map_entries_by_chain(
                 [one.chain for one in agenda.values()], VOTE_ORDER_TAGS
             )
             first = max(find_earliest_council_day(one, entries.get(one.chain, ())) for one in agenda.values())
@@ -218,7 +218,7 @@ class RequestEnricher:
         """Add the nominations' rules; raise Unknown unless all belong to the sitting's province, or MixedRules."""
         sitting = self.sender.load_case(act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
-        added = self.openings.get_nominations_in_order(request.nomination_ids, sitting.province_id)
+        added = self.opener.get_nominations_in_order(request.nomination_ids, sitting.province_id)
         rules = list_case_rules(self.rulebooks, added)
         sharing.check_can_share_sitting(rules)
         return replace(request, rulebook=sharing.build_sitting_rulebook(rules).only(one.award_id for one in added))

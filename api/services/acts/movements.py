@@ -36,7 +36,7 @@ class MovementActs:
         if isinstance(request, SetMovementAllowance):
             request.require_permission(movement, now)
             for unit_id in request.unit_ids:
-                self.database.records.get_unit(unit_id)
+                self.database.case_queries.get_unit(unit_id)
         rules, today = self.rulebooks.in_force(movement.province_id), to_local_date(now)
         rulebook = rules.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
         return self.database.movements.apply_request(movement, request, act_id, now, rulebook)

@@ -141,7 +141,7 @@ class CaseOpener:
         """Store the dependencies; ``check_characters`` must raise SignUnprintable for unprintable text."""
         self._sender = sender
         self._database = database
-        self._records = database.records
+        self._queries = database.case_queries
         self._rulebooks = rulebooks
         self._file_access = file_access
         self._office_of = office_of
@@ -157,14 +157,14 @@ class CaseOpener:
         summary: str,
         dossier: Sequence[DocumentReference],
         *,
-        unsaid: Collection[str] = (),
+        omitted_fields: Collection[str] = (),
         allowance_reason: str = "",
         facts: Sequence[Fact] = (),
         evidence: DocumentReference | None = None,
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal or a cancellation for the office's error.
 
-        ``unsaid`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
+        ``omitted_fields`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
         DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
         BlocTakesNone if an omitted field cannot be inferred.
 
@@ -177,12 +177,12 @@ class CaseOpener:
         request = request.with_input_hash(candidature.hashed_input)
         # On a retry the defaults may give another year, round or attempt, so look for the receipt first.
         lookup = actor.account_id, SentAct("", request, key).id, request.asked
-        find_receipt = partial(self._records.find_receipt_on_any_case, *lookup)
-        is_id_open = unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year))
+        find_receipt = partial(self._queries.find_receipt_on_any_case, *lookup)
+        is_id_open = omitted_fields and not (candidature.unit_id and (candidature.round_id or candidature.year))
         if is_id_open and (done := await run_in_threadpool(find_receipt)):
             return done
         typed = candidature
-        candidature = await run_in_threadpool(self._complete_candidature, actor, typed, unsaid)
+        candidature = await run_in_threadpool(self._complete_candidature, actor, typed, omitted_fields)
         if (
             candidature.attempt > 1
             and (done := await run_in_threadpool(find_receipt))
@@ -195,8 +195,10 @@ class CaseOpener:
                 sent_act, lambda: self._build_case_with_dossier(request, candidature)
             )
         except errors.AlreadyProposed:
-            if unsaid:  # it may be a namesake, who was taken for the first nominee only for lack of details on record
-                arguments = self._database, self._rulebooks, actor, typed, unsaid
+            if (
+                omitted_fields
+            ):  # it may be a namesake, who was taken for the first nominee only for lack of details on record
+                arguments = self._database, self._rulebooks, actor, typed, omitted_fields
                 await run_in_threadpool(fill_proposal_defaults, *arguments, doubt_new_details=True)
             raise
         subject_id, declare = candidature.subject_id or candidature.unit_id, self._database.subject_records.declare
@@ -228,23 +230,25 @@ class CaseOpener:
         return case
 
     def preview_nomination(
-        self, actor: Actor, wanted: Candidature, summary: str, *, unsaid: Collection[str] = ()
+        self, actor: Actor, candidature: Candidature, summary: str, *, omitted_fields: Collection[str] = ()
     ) -> Nomination:
         """Build an unsent nomination to render its papers; raise as proposing it would."""
         request = Propose(actor, summary)
-        draft = self.build_nomination_case(request, self._complete_candidature(actor, wanted, unsaid)).nomination
+        draft = self.build_nomination_case(
+            request, self._complete_candidature(actor, candidature, omitted_fields)
+        ).nomination
         return replace(draft, summary=summary)
 
     def build_nomination_case(self, request: Propose, candidature: Candidature) -> NominationCase:
         """Build a new case and run all checks of a proposal except that of its dossier."""
         self._check_printable(request, candidature)
         now = datetime.now(UTC)
-        round_ = self._records.get_round(candidature.round_id) if candidature.round_id else None
+        round_ = self._queries.get_round(candidature.round_id) if candidature.round_id else None
         if round_ is not None:
             candidature = replace(candidature, year=round_.year)
         received_on = to_local_date(now)
         check_candidature_dates(candidature, received_on)
-        venue = round_ or self._records.get_province_of_unit(candidature.unit_id)
+        venue = round_ or self._queries.get_province_of_unit(candidature.unit_id)
         rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
         draft = build_initial_nomination(candidature, venue, rulebook, now)
         request.require_permission(draft, now)
@@ -252,7 +256,7 @@ class CaseOpener:
         route = validate_candidature_get_route(candidature, rulebook.award(candidature.award_id))
         check_movement_and_year(self._database, candidature, rulebook.award(candidature.award_id), received_on)
         self._check_not_proposed(draft.id, request, now)
-        units = self._records.get_unit_histories()
+        units = self._queries.get_unit_histories()
         units.check_active(candidature.unit_id, received_on)
         name = units.get_history(candidature.unit_id).name_on(received_on)
         self._check_nominee(candidature, rulebook.award(candidature.award_id), units, now)
@@ -282,7 +286,7 @@ class CaseOpener:
         today, home = to_local_date(now), units.get_history(candidature.record_unit_id)
         check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, today)
         if candidature.home_unit_id:
-            province_of = self._records.get_province_of_unit
+            province_of = self._queries.get_province_of_unit
             if province_of(home.unit_id).id != province_of(candidature.unit_id).id:
                 raise errors.Unknown(noun="unit", id=home.unit_id)
             units.check_active(home.unit_id, today)
@@ -292,7 +296,7 @@ class CaseOpener:
     def _check_not_proposed(self, nomination_id: str, request: Propose, now: datetime) -> None:
         """Raise AlreadyProposed unless the nomination is new or was withdrawn."""
         try:
-            stored = self._records.get_nomination(nomination_id)
+            stored = self._queries.get_nomination(nomination_id)
         except errors.Unknown:
             return
         try:
@@ -334,15 +338,15 @@ class CaseOpener:
 
     def _build_round_case(self, sent_act: SentAct, opening: YearWithScores | YearWithPlan) -> RoundCase:
         bloc_id, year, now = opening.bloc_id, opening.year, datetime.now(UTC)
-        bloc = self._records.get_bloc(bloc_id)
-        province = self._records.get_province(bloc.province_id)
+        bloc = self._queries.get_bloc(bloc_id)
+        province = self._queries.get_province(bloc.province_id)
         try:
-            members = self._records.get_bloc_year(bloc_id, year)
+            members = self._queries.get_bloc_year(bloc_id, year)
         except errors.Unknown:
             raise errors.StepMissing(act=BlocAct.ROTATE, role=Role.STANDING_OFFICER, round=sent_act.case_id) from None
         today = to_local_date(now)
         rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
-        units = self._records.get_unit_histories()
+        units = self._queries.get_unit_histories()
         state = BlocRound(
             id=sent_act.case_id,
             bloc_id=bloc_id,
@@ -367,7 +371,7 @@ class CaseOpener:
         state = replace(state, is_school_year=bool(kinds) and kinds <= {*rulebook.school_year_units})
         _dry_run_opening_act(sent_act, state, rulebook, now)
         self._file_access.check_may_attach(sent_act.request.actor, sent_act.request.attached_files)
-        if self._records.find_rounds_by_id([state.id]):
+        if self._queries.find_rounds_by_id([state.id]):
             raise errors.RoundExists(year=year, round=state.id)
         return RoundCase(state, narrow_rulebook_for_round(rulebook))
 
@@ -375,7 +379,7 @@ class CaseOpener:
         now = datetime.now(UTC)
         council = self._database.accounts.get_council_for_sitting(opening.council_id, now)
         state = opening.build_empty_sitting(
-            sent_act.case_id, council, self._records.get_province(council.province_id), now
+            sent_act.case_id, council, self._queries.get_province(council.province_id), now
         )
         # Check permission first, so that an unauthorised user learns nothing about the cases.
         sent_act.request.require_permission(state, now)
@@ -397,9 +401,9 @@ class CaseOpener:
 
     def _build_award_decision_case(self, sent_act: SentAct, opening: Granting) -> DecisionCase:
         nominations = decision.sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
-        earlier_recipients = self._records.get_decision(opening.sent_back).recipients if opening.sent_back else ()
+        earlier_recipients = self._queries.get_decision(opening.sent_back).recipients if opening.sent_back else ()
         merits = {one.nomination_id: one.merit for one in earlier_recipients}
-        passed = self._records.map_entries_by_chain([one.chain for one in nominations], APPRAISAL_TAGS)
+        passed = self._queries.map_entries_by_chain([one.chain for one in nominations], APPRAISAL_TAGS)
         names = self._database.subject_records.current_names(nominations)
         recipients = tuple(
             replace(
@@ -420,7 +424,7 @@ class CaseOpener:
         return case
 
     def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
-        issued = self._records.get_decision(opening.decision_id)
+        issued = self._queries.get_decision(opening.decision_id)
         state = self._build_empty_decision(sent_act, opening, issued.award_id, issued.province_id)
         nominations = self.get_nominations_in_order(opening.nomination_ids)
         recipients = decision.build_change_recipients(issued, nominations, opening.names, opening.corrections)
@@ -432,12 +436,12 @@ class CaseOpener:
             explanation=opening.reason,
             ground=opening.ground,
         )
-        state = sync_change_with_grant(state, issued, self._records.list_decision_changes(issued.id))
+        state = sync_change_with_grant(state, issued, self._queries.list_decision_changes(issued.id))
         return self._check_draft_and_assign_signer(sent_act, state, NamedCases(nominations, issued))
 
     def _build_empty_decision(self, sent_act: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
         """Build a draft decision without recipients, in the successor of a merged province; check permission."""
-        province, now = self._records.get_province(province_id), datetime.now(UTC)
+        province, now = self._queries.get_province(province_id), datetime.now(UTC)
         state = opening.build_empty_draft(sent_act.case_id, award_id, province, now)
         sent_act.request.require_permission(state, now)
         return replace(state, code=generate_verification_code(), issuer=self._office_of(province.id).committee.symbol)
@@ -489,13 +493,13 @@ class CaseOpener:
         """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
         if not nomination_ids:
             raise errors.NoCandidates()
-        found = self._records.find_nominations_by_id(nomination_ids)
+        found = self._queries.find_nominations_by_id(nomination_ids)
         if unknown := [one for one in nomination_ids if one not in found]:
             raise errors.Unknown(noun="nomination", id=unknown[0])
         nominations = tuple(found[one] for one in dict.fromkeys(nomination_ids))
         if province_id:
             ids = {one.province_id for one in nominations}
-            own_province_ids = {one for one in ids if self._records.get_province(one).id == province_id}
+            own_province_ids = {one for one in ids if self._queries.get_province(one).id == province_id}
             for one in nominations:
                 if one.province_id not in own_province_ids:
                     raise errors.Unknown(noun="nomination", id=one.id)

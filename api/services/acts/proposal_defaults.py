@@ -49,19 +49,19 @@ def fill_proposal_defaults(
         candidature = replace(candidature, unit_id=own_units[0])
     if candidature.unit_id not in units:
         return fill_in_year(candidature, today, today.year)  # reveal nothing to an unauthorised user
-    records, candidature = database.records, match_achievement(database, candidature)
+    queries, candidature = database.case_queries, match_achievement(database, candidature)
     if not candidature.round_id:
-        rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
+        rules = rulebooks.in_force(queries.get_province_of_unit(candidature.unit_id).id)
         this_year = get_year_under_review(rules, today)
         year = fill_in_year(candidature, today, this_year).year
         rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
     elif candidature.subject_name:
-        round_ = records.get_round(candidature.round_id)
+        round_ = queries.get_round(candidature.round_id)
         year = this_year = round_.year
         rule = rulebooks.of(round_).award(candidature.award_id)
     else:
         return fill_in_year(candidature, today, today.year)  # the round's year will replace it
-    histories = records.get_unit_histories()
+    histories = queries.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(database, histories, actor, candidature.unit_id, {rule.id: rule}, now)
     candidature = _fill_nominee(
@@ -72,10 +72,10 @@ def fill_proposal_defaults(
         return fill_in_year(
             candidature, today, today.year if needs_date_for_earlier_year(candidature, rule) else this_year
         )
-    wanted_year = year if candidature.stated_last_day else candidature.year
-    rounds = records.list_open_rounds(records.list_round_ids_of_units_or_blocs([candidature.unit_id]))
+    chosen_year = year if candidature.stated_last_day else candidature.year
+    rounds = queries.list_open_rounds(queries.list_round_ids_of_units_or_blocs([candidature.unit_id]))
     for one in sorted(rounds, key=lambda one: one.year > year):
-        if one.stage in STAGES_TAKING_NOMINATIONS and wanted_year in {0, one.year}:
+        if one.stage in STAGES_TAKING_NOMINATIONS and chosen_year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
     raise BlocTakesNone(unit=unit_name, award=candidature.award_id, **_name_round(database, candidature.unit_id, year))
 

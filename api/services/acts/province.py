@@ -27,10 +27,9 @@ from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetRule
-from suyton.domain.units.province_procedure import CentreStage
+from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import (
     AuthorityPart,
-    Centre,
     ChooseSigningMode,
     ContinueNumbers,
     DemandKeys,
@@ -40,7 +39,8 @@ from suyton.domain.units.province_settings import (
     FetchRevocations,
     FoundProvince,
     HandOver,
-    OnCentre,
+    OnProvinceSettings,
+    ProvinceSettings,
     UsePicture,
     UseTemplate,
 )
@@ -62,7 +62,7 @@ class ProvinceActs:
         case = request.build_initial_state(datetime.now(UTC))
         return await run_in_threadpool(self._record_act, case, key, request)
 
-    async def change_province_setting(self, province_id: str, key: str, request: OnCentre) -> Receipt:
+    async def change_province_setting(self, province_id: str, key: str, request: OnProvinceSettings) -> Receipt:
         receipt = await run_in_threadpool(self._change_setting, province_id, key, request)
         if isinstance(request, EnterAuthority | FetchRevocations):
             self.wake_revocation_refresher()
@@ -78,16 +78,16 @@ class ProvinceActs:
         today = to_local_date(now)
         check_printable(self.papers.renderer.check_printable, request)
         for bloc_id in _list_named_blocs(request):
-            if bloc_id not in self.database.records.list_administered_blocs(province_id):
+            if bloc_id not in self.database.case_queries.list_administered_blocs(province_id):
                 raise Unknown(noun="bloc", id=bloc_id)
         for unit_id in request.unit_ids if isinstance(request, SetAllowance) else ():
-            self.database.records.get_unit(unit_id)
+            self.database.case_queries.get_unit(unit_id)
         own_rules = request.apply_to_own_rules(case.rules).state
         before = self.rulebooks.in_force(province_id).list_editions()
         after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
         return find_edition_in_force(before, today), find_edition_in_force(after, today)
 
-    def _change_setting(self, province_id: str, key: str, request: OnCentre) -> Receipt:
+    def _change_setting(self, province_id: str, key: str, request: OnProvinceSettings) -> Receipt:
         requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
         if requires_passkeys and not self.database.passkeys.has_passkey(request.actor.account_id):
             raise KeyFirst()  # so that nobody locks everyone out
@@ -108,10 +108,10 @@ class ProvinceActs:
                 self._validate_document_setting(province_id, request, now)
         receipt = self._record_act(case, key, request)
         if isinstance(request, ChooseSigningMode):
-            self.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
+            self.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
         return receipt
 
-    def _change_own_rules(self, case: Centre, key: str, request: OnOwnRules) -> Receipt:
+    def _change_own_rules(self, case: ProvinceSettings, key: str, request: OnOwnRules) -> Receipt:
         """Change one of the province's own rules, if national law allows it."""
         province_id = case.province.id
         if receipt := self.sender.find_receipt(SentAct(province_id, request, key)):
@@ -125,7 +125,7 @@ class ProvinceActs:
         refresh_award_labels(self.papers.wording, self.database, self.rulebooks)
         return receipt
 
-    def _validate_document_setting(self, province_id: str, request: OnCentre, now: datetime) -> None:
+    def _validate_document_setting(self, province_id: str, request: OnProvinceSettings, now: datetime) -> None:
         """Validate a setting that affects papers, by rendering samples where it can."""
         match request:
             case EnterOffice():
@@ -149,17 +149,17 @@ class ProvinceActs:
             file.flush()
             AppearanceRenderer(system_fonts=False).check_picture(Path(file.name))
 
-    def _load_province(self, province_id: str) -> Centre:
-        province, now = self.database.records.get_province(province_id), datetime.now(UTC)
+    def _load_province(self, province_id: str) -> ProvinceSettings:
+        province, now = self.database.case_queries.get_province(province_id), datetime.now(UTC)
         if province.id != province_id:
             raise Unknown(noun="province", id=province_id)
         council = self.database.accounts.get_council(province.council_id, now)
         rules = self.database.rulebooks.get_province_rules(province_id)
-        return Centre(province, council, CentreStage.STANDING, now, rules=rules)
+        return ProvinceSettings(province, council, ProvinceStage.STANDING, now, rules=rules)
 
-    def _record_act(self, case: Centre, key: str, request: OnCentre) -> Receipt:
+    def _record_act(self, case: ProvinceSettings, key: str, request: OnProvinceSettings) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
-        return self.database.centres.apply_request(case, request, act_id, now, self.rulebooks.packs()[-1])
+        return self.database.province_settings.apply_request(case, request, act_id, now, self.rulebooks.packs()[-1])
 
 
 def _list_named_blocs(request: OnOwnRules) -> tuple[str, ...]:

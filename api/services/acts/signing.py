@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
-from suyton.adapters.persistence.decisions.signing import ReadPapers
+from suyton.adapters.persistence.decisions.signing import ReadDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
@@ -25,7 +25,7 @@ from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import Request
 from suyton.domain.rules.terms import BaseWage
-from suyton.ports import Certificates, Paperwork, SigningWish
+from suyton.ports import Certificates, Paperwork, SignatureSpec
 from suyton.ports.documents import SEAL, SIGNATURE
 from workflows.base.ids import build_update_id
 
@@ -58,9 +58,9 @@ class SigningActs:
         sender: ActSender,
         paperwork: Paperwork,
         certificates: Certificates,
-        read_papers: ReadPapers,
+        read_papers: ReadDrafts,
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
-        get_signing_ways: Callable[[Decision, datetime], AllowedSigningMethods],
+        get_signing_methods: Callable[[Decision, datetime], AllowedSigningMethods],
         run_final_check: Callable[[Decision], None],
     ) -> None:
         self._sender = sender
@@ -68,7 +68,7 @@ class SigningActs:
         self._certificates = certificates
         self._read_papers = read_papers
         self._wages_of = get_base_wages
-        self._ways_of = get_signing_ways
+        self._get_signing_methods = get_signing_methods
         self._run_final_check = run_final_check
         self._guesses = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.KeyResting(seconds=seconds)
@@ -84,11 +84,11 @@ class SigningActs:
         try:
             # Numbering and sealing are open in any province, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
-                ways = self._ways_of(decision, now)
-                check_way = (
-                    ways.check_paper_allowed if isinstance(request, IssueOnPaper) else ways.check_digital_allowed
+                methods = self._get_signing_methods(decision, now)
+                check_method = (
+                    methods.check_paper_allowed if isinstance(request, IssueOnPaper) else methods.check_digital_allowed
                 )
-                check_way()
+                check_method()
             if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in _STAGES_BEFORE_ISSUE:
                 self._run_final_check(decision)  # now, so that no signature or number is wasted
         except errors.DomainError:
@@ -139,8 +139,8 @@ class SigningActs:
         signer_id = sent_act.request.actor.account_id
         for reading in self._read_papers.find_read_status(signer_id, [prepared.id]).values():
             reading.check_same_file_as_read(prepared)
-        wish = SigningWish(signer_id, SIGNATURE, datetime.now(UTC))
-        return self._sign_and_store_pdf(prepared.paper, prepared, wish, secret)
+        spec = SignatureSpec(signer_id, SIGNATURE, datetime.now(UTC))
+        return self._sign_and_store_pdf(prepared.paper, prepared, spec, secret)
 
     async def submit_signed_pdf(self, actor: Actor, key: str, decision_id: str, document: DocumentReference) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
@@ -166,8 +166,8 @@ class SigningActs:
         if state.numbered_paper is None:
             await run_in_threadpool(self.check_signature_still_valid, actor, state)
             state = await self._assign_decision_number(actor, key, state)
-        wish = SigningWish(holder, SEAL, datetime.now(UTC))
-        sealed = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, wish, secret)
+        spec = SignatureSpec(holder, SEAL, datetime.now(UTC))
+        sealed = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, spec, secret)
         return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed, publish)))
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
@@ -214,9 +214,9 @@ class SigningActs:
 
     async def sign_test_page(self, actor: Actor, key: str, bound: BoundCertificate, secret: str) -> Receipt:
         await self.check_signing_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
-        wish = SigningWish(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
+        spec = SignatureSpec(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
-        signed = await run_in_threadpool(self._paperwork.signer.sign, page, wish, secret)
+        signed = await run_in_threadpool(self._paperwork.signer.sign, page, spec, secret)
         return await self.verify_test_page(actor, key, bound, signed)
 
     async def verify_test_page(self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes) -> Receipt:
@@ -229,15 +229,15 @@ class SigningActs:
         return await run_in_threadpool(record_test, fingerprint, actor, act_id, datetime.now(UTC))
 
     def _sign_and_store_pdf(
-        self, paper: DocumentReference | None, decision: Decision, wish: SigningWish, secret: str
+        self, paper: DocumentReference | None, decision: Decision, spec: SignatureSpec, secret: str
     ) -> DocumentReference:
         if paper is None:
             raise errors.DocumentNotPrepared(title=decision.title)
         with self._paperwork.store.open(paper.sha256) as content:
             before = content.read()
-        after = self._paperwork.signer.sign(before, wish, secret)
-        name = f"{decision.id}-{wish.field_name.lower()}.pdf"
-        return self._paperwork.store.put(io.BytesIO(after), PDF, name, wish.field_name.lower())
+        after = self._paperwork.signer.sign(before, spec, secret)
+        name = f"{decision.id}-{spec.field_name.lower()}.pdf"
+        return self._paperwork.store.put(io.BytesIO(after), PDF, name, spec.field_name.lower())
 
     def _check_document_stored(self, document: DocumentReference) -> None:
         if not self._paperwork.store.has(document.sha256):

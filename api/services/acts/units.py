@@ -66,16 +66,16 @@ class UnitActs:
         return await self.create_units(actor, key, [unit], request.decision_number)
 
     def _choose_unit_id(self, name: str, province_id: str) -> str:
-        records = self.database.records
+        queries = self.database.case_queries
         with self.database.read_snapshot():  # the same act, sent twice, may create the unit between two reads
-            units, own_ids = records.get_unit_histories(), records.list_administered_units(province_id)
+            units, own_ids = queries.get_unit_histories(), queries.list_administered_units(province_id)
         own = {one: units.get_history(one).all_names for one in own_ids}
         return KnownNames(own).find_or_generate_code(name, units.by_id, province_id)
 
     def _choose_bloc_id(self, name: str, province_id: str) -> str:
-        records = self.database.records
+        queries = self.database.case_queries
         with self.database.read_snapshot():
-            blocs, own_ids = records.list_blocs(), records.list_administered_blocs(province_id)
+            blocs, own_ids = queries.list_blocs(), queries.list_administered_blocs(province_id)
         names = {one.id: (one.name,) for one in blocs}
         return KnownNames({one: names[one] for one in own_ids}).find_or_generate_code(name, names, province_id)
 

@@ -22,7 +22,7 @@ class VoteActs:
     ) -> BallotReceipt:
         """Store a vote, and after the last one wait for the count; raise as `BallotBox.cast` does."""
         _, act_id, now = get_actor_key_and_time(actor, key)
-        receipt = await run_in_threadpool(self.database.box.cast, ballot_id, actor, choices, act_id, now, rest)
+        receipt = await run_in_threadpool(self.database.ballot_box.cast, ballot_id, actor, choices, act_id, now, rest)
         self.wake_turnout_relay()
         await wait_for_effects(partial(self.database.progress.count_pending_effects_of_votes, ballot_id))
         return receipt

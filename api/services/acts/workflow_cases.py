@@ -51,7 +51,7 @@ class WorkflowActs:
         """
         request = act.request
         self.file_access.check_may_attach(request.actor, request.attached_files)
-        is_new = self.database.records.find_act_receipt(act.chain, act.id) is None
+        is_new = self.database.case_queries.find_act_receipt(act.chain, act.id) is None
         if is_new:
             check_printable(self.check_text, request)
         may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_ISSUE)
@@ -59,7 +59,7 @@ class WorkflowActs:
 
     def _limit_inherited_roles(self, act: SentAct, stored: object) -> SentAct:
         return replace(
-            act, request=limit_request_to_case(self.database.records, act.request, stored, datetime.now(UTC))
+            act, request=limit_request_to_case(self.database.case_queries, act.request, stored, datetime.now(UTC))
         )
 
     async def _restart_and_send(self, act: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
@@ -67,6 +67,6 @@ class WorkflowActs:
             return receipt
         act.request.require_permission(stored, datetime.now(UTC))
         case = await run_in_threadpool(
-            build_workflow_input, stored, self.database.records, self.rulebooks, reopens=True
+            build_workflow_input, stored, self.database.case_queries, self.rulebooks, reopens=True
         )
         return await self.sender.send_opening_act(act, case)

@@ -69,17 +69,17 @@ def is_task_assigned_to(actor: Actor, task: Task, at: datetime) -> bool:
 class ChangeWatcher:
     """Background task that polls for changed cases and new tasks, and notifies listeners."""
 
-    def __init__(self, watching: ChangeQueries) -> None:
-        self._watching = watching
+    def __init__(self, changes: ChangeQueries) -> None:
+        self._changes = changes
         self._listeners: list[Listener] = []
-        self._wanted = asyncio.Event()
-        self._told_until = 0
-        self._told: frozenset[int] = frozenset()
+        self._has_listeners = asyncio.Event()
+        self._announced_until = 0
+        self._announced_task_ids: frozenset[int] = frozenset()
 
     async def run(self) -> None:
         """Poll while anyone listens, until cancelled. Errors are logged and retried."""
         while True:
-            await self._wanted.wait()
+            await self._has_listeners.wait()
             with log_and_survive_failure("live_updates"):
                 await self._poll_and_notify()
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
@@ -87,12 +87,12 @@ class ChangeWatcher:
     async def stream_updates(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
         listener = Listener(actor, dict(lengths))
         if not self._listeners:
-            self._told_until = await run_in_threadpool(self._watching.get_highest_task_id)
+            self._announced_until = await run_in_threadpool(self._changes.get_highest_task_id)
         own_listeners = [one for one in self._listeners if one.actor.account_id == actor.account_id]
         for oldest in own_listeners[::-1][MAX_STREAMS_PER_USER - 1 :]:
             oldest.words.put_nowait(None)
         self._listeners.append(listener)
-        self._wanted.set()
+        self._has_listeners.set()
         until = asyncio.get_running_loop().time() + MAX_STREAM_SECONDS
         try:
             while (update := await listener.wait_for_update(until)) is not None:
@@ -100,7 +100,7 @@ class ChangeWatcher:
         finally:
             self._listeners.remove(listener)
             if not self._listeners:
-                self._wanted.clear()
+                self._has_listeners.clear()
 
     def close_streams(self) -> None:
         for listener in self._listeners:
@@ -108,12 +108,12 @@ class ChangeWatcher:
 
     async def _poll_and_notify(self) -> None:
         chains = {chain for one in self._listeners for chain in one.lengths}
-        lengths = await run_in_threadpool(self._watching.get_chain_lengths, chains) if chains else {}
-        tasks = await run_in_threadpool(self._watching.list_tasks_after, self._told_until)
-        fresh = [task for number, task in tasks.items() if number not in self._told]
+        lengths = await run_in_threadpool(self._changes.get_chain_lengths, chains) if chains else {}
+        tasks = await run_in_threadpool(self._changes.list_tasks_after, self._announced_until)
+        fresh = [task for number, task in tasks.items() if number not in self._announced_task_ids]
         # Task numbers are assigned before commit, so query the last range again for late commits.
-        self._told_until = max(self._told, default=self._told_until)
-        self._told = frozenset(tasks)
+        self._announced_until = max(self._announced_task_ids, default=self._announced_until)
+        self._announced_task_ids = frozenset(tasks)
         for listener in tuple(self._listeners):
             listener.queue_relevant_changes(lengths, fresh)
 
@@ -125,13 +125,13 @@ class AuditLogWatcher:
         self._order = order
         self._last = 0
         self._followers: Counter[str] = Counter()
-        self._wanted = asyncio.Event()
+        self._has_listeners = asyncio.Event()
         self._grown = asyncio.Event()
         self._is_closed = False
 
     async def run(self) -> None:
         while True:
-            await self._wanted.wait()
+            await self._has_listeners.wait()
             with log_and_survive_failure("live_updates"):
                 self._advance_position_and_wake(await run_in_threadpool(self._order.get_last_public_position))
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
@@ -145,7 +145,7 @@ class AuditLogWatcher:
         if self._followers[account_id] >= MAX_STREAMS_PER_USER:
             raise TooManyRequests(seconds=f"{MAX_STREAM_SECONDS:.0f}")
         self._followers[account_id] += 1
-        self._wanted.set()
+        self._has_listeners.set()
         try:
             async with asyncio.timeout_at(until):
                 while self._last <= position and not self._is_closed:
@@ -158,7 +158,7 @@ class AuditLogWatcher:
             self._followers[account_id] -= 1
             self._followers += Counter()  # drops zero counts
             if not self._followers:
-                self._wanted.clear()
+                self._has_listeners.clear()
 
     def release_waiters(self) -> None:
         self._is_closed = True

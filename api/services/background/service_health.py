@@ -50,7 +50,7 @@ REFUSALS_IN_A_ROW = 5
 
 
 @dataclass(frozen=True)
-class Trouble:
+class HealthProblem:
     """A failed health check. Its message has the wording key ``condition.CODE``."""
 
     code: str
@@ -83,11 +83,11 @@ class ServiceHealth:
         self._folders = tuple(_list_data_folders(settings))
         self._began_at = datetime.now(UTC)
         self._one_at_a_time = asyncio.Lock()
-        self._found: tuple[Trouble, ...] = ()
+        self._found: tuple[HealthProblem, ...] = ()
         self._looked_at = -math.inf
         self._counted: set[str] = set()
 
-    async def list_failed_checks(self) -> tuple[Trouble, ...]:
+    async def list_failed_checks(self) -> tuple[HealthProblem, ...]:
         """List the failures, cached briefly, with those that affect the most users first."""
         async with self._one_at_a_time:
             if time.monotonic() - self._looked_at >= CACHE_SECONDS:
@@ -114,42 +114,42 @@ class ServiceHealth:
         for kind in self._counted:
             TROUBLE.labels(kind).set(kind in found)
 
-    async def check_temporal(self, polled_after: datetime | None = None) -> tuple[Trouble, ...]:
+    async def check_temporal(self, polled_after: datetime | None = None) -> tuple[HealthProblem, ...]:
         """Check Temporal and the workers. Beside a sound worker, others count only if they ``polled_after``."""
         if self._client is None:
-            return (Trouble("engine_away"),)
+            return (HealthProblem("engine_away"),)
         try:
             workers = await list_worker_statuses(self._client, within=TEMPORAL_CHECK_TIMEOUT)
         except TEMPORAL_UNAVAILABLE_ERRORS as error:
-            return (Trouble("engine_away", {"variant": "rejected"} if is_credential_rejected(error) else {}),)
+            return (HealthProblem("engine_away", {"variant": "rejected"} if is_credential_rejected(error) else {}),)
         if not workers:
-            return (Trouble("worker_away"),)
+            return (HealthProblem("worker_away"),)
         if wanted := [one for one in workers if one.gets_tasks or one.waits_for_migration]:
             return await self._check_workers(self._client, wanted, polled_after)
-        return (Trouble("version_not_current", named=tuple(one.name for one in workers)),)
+        return (HealthProblem("version_not_current", named=tuple(one.name for one in workers)),)
 
     async def _check_workers(
         self, client: Client, workers: list[WorkerStatus], polled_after: datetime | None
-    ) -> tuple[Trouble, ...]:
+    ) -> tuple[HealthProblem, ...]:
         keys_in_use = await sample_keys_in_use(client, self._began_at, within=TEMPORAL_CHECK_TIMEOUT)
         problems = {one: one.find_problem(list_key_ids(client), keys_in_use) for one in workers}
         if polled_after and None in problems.values():
             # Temporal still lists the workers that an upgrade stopped just before it started this process.
             problems = {one: problem for one, problem in problems.items() if one.polled_at > polled_after}
         return tuple(
-            Trouble(code, named=tuple(one.name for one in problems if problems[one] == code))
+            HealthProblem(code, named=tuple(one.name for one in problems if problems[one] == code))
             for code in sorted({problem for problem in problems.values() if problem})
         )
 
-    def _check_reconciler(self) -> Iterator[Trouble]:
+    def _check_reconciler(self) -> Iterator[HealthProblem]:
         if self._reconciler and (stuck := self._reconciler.stuck_cases):
-            yield Trouble("workflows_stuck", {"count": len(stuck)}, stuck)
+            yield HealthProblem("workflows_stuck", {"count": len(stuck)}, stuck)
         if self._reconciler and (count := self._reconciler.cases_left):
-            yield Trouble("workflows_healing", {"count": count})
+            yield HealthProblem("workflows_healing", {"count": count})
 
-    def _run_database_backed_checks(self) -> tuple[Trouble, ...]:
+    def _run_database_backed_checks(self) -> tuple[HealthProblem, ...]:
         try:
-            if self._database.records.is_database_ready():
+            if self._database.case_queries.is_database_ready():
                 return (
                     *self.check_database_writable(),
                     *self.check_audit_log(),
@@ -159,51 +159,51 @@ class ServiceHealth:
                 )
         except SQLAlchemyError:
             pass  # the database went down between two queries
-        return (Trouble(DATABASE_UNAVAILABLE),)
+        return (HealthProblem(DATABASE_UNAVAILABLE),)
 
-    def check_database_writable(self) -> Iterator[Trouble]:
+    def check_database_writable(self) -> Iterator[HealthProblem]:
         if is_read_only(self._database.engine):
-            yield Trouble("register_read_only")
+            yield HealthProblem("register_read_only")
 
-    def check_audit_log(self) -> Iterator[Trouble]:
+    def check_audit_log(self) -> Iterator[HealthProblem]:
         since = self._began_at
         for last in self._database.verifications.list_latest_results():
             since = last.began_at
             if last.broken:
                 facts = {"broken": last.broken, "chains": last.chains, "at": last.ended_at}
-                yield Trouble("book_broken", facts, tuple(link.chain for link in last.links))
+                yield HealthProblem("book_broken", facts, tuple(link.chain for link in last.links))
             if last.violated:
-                yield Trouble("invariants_violated", {"count": last.violated, "at": last.ended_at})
+                yield HealthProblem("invariants_violated", {"count": last.violated, "at": last.ended_at})
             if last.stale:
-                yield Trouble("columns_stale", {"count": last.stale, "at": last.ended_at})
+                yield HealthProblem("columns_stale", {"count": last.stale, "at": last.ended_at})
             if last.undestroyed:
-                yield Trouble("files_undestroyed", named=last.undestroyed)
+                yield HealthProblem("files_undestroyed", named=last.undestroyed)
         if since < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
-            yield Trouble("book_unverified", {"since": since})
+            yield HealthProblem("book_unverified", {"since": since})
         yield from self._check_jobs(Job.VERIFICATION)
 
-    def check_backups(self) -> Iterator[Trouble]:
+    def check_backups(self) -> Iterator[HealthProblem]:
         """Yield what is wrong with the backups. Readiness leaves it out: it is public, and users can work on."""
         yield from self._check_jobs(Job.BACKUP, Job.BACKUP_CHECK)
         last = self._database.jobs.find_last_backup_time()
         if last and last < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
-            yield Trouble("backup_old", {"since": last})
+            yield HealthProblem("backup_old", {"since": last})
 
-    def _check_jobs(self, *jobs: Job) -> Iterator[Trouble]:
+    def _check_jobs(self, *jobs: Job) -> Iterator[HealthProblem]:
         for job in jobs:
             if failure := self._database.jobs.find_failure(job):
-                yield Trouble(f"{job}_failed", {"since": failure.since}, (failure.reason,))
+                yield HealthProblem(f"{job}_failed", {"since": failure.since}, (failure.reason,))
 
-    def check_certificates(self) -> Iterator[Trouble]:
+    def check_certificates(self) -> Iterator[HealthProblem]:
         now = datetime.now(UTC)
         try:
             trusted = self._trust.load_snapshot()
         except (ValueError, OSError, DomainError) as error:  # uploaded files come from the document store
-            yield Trouble("trust_unreadable", named=(str(error),))
+            yield HealthProblem("trust_unreadable", named=(str(error),))
             return
         certificates = {
             f"{bound.holder}: {bound.certificate.subject}": bound.certificate
-            for province in self._database.records.list_provinces()
+            for province in self._database.case_queries.list_provinces()
             for bound in self._database.certificates.all_bound(province.id)
             if bound.is_bound_at(now)
         }
@@ -213,14 +213,14 @@ class ServiceHealth:
             for name, problem in problems.items()
             if problem and not isinstance(problem, CertificateExpired)  # expiry has its own trouble below
         ):
-            yield Trouble("authority_unknown", {"count": len(refused)}, refused)
+            yield HealthProblem("authority_unknown", {"count": len(refused)}, refused)
         ends = trusted.list_revocation_expiries()
         ended = {name: at for name, at in ends.items() if at <= now}
         if ended:
-            yield Trouble("revocations_ended", {"since": min(ended.values())}, tuple(ended))
+            yield HealthProblem("revocations_ended", {"since": min(ended.values())}, tuple(ended))
         authorities = self.list_trusted_authorities()
         if unusable := tuple(one.name for one in authorities if one.problem or one.certified_by):
-            yield Trouble("authorities_unusable", named=unusable)
+            yield HealthProblem("authorities_unusable", named=unusable)
         lapsing = {
             one.name: one.revocations_to
             for one in authorities
@@ -230,12 +230,12 @@ class ServiceHealth:
             and one.needs_issuer_or_fresh_crl(now)
         }
         if lapsing:
-            yield Trouble("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))
+            yield HealthProblem("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))
         ends = trusted.list_authority_expiries() | {name: one.valid_to for name, one in certificates.items()}
         soon = {name: at for name, at in ends.items() if at <= now + EXPIRY_WARNING_PERIOD}
         if soon:
             facts = {"count": len(soon), "first": min(soon.values())}
-            yield Trouble("certificates_end", facts, tuple(soon))
+            yield HealthProblem("certificates_end", facts, tuple(soon))
 
     def list_trusted_authorities(self) -> tuple[Authority, ...]:
         """List the trusted certificate authorities; empty if their files are unreadable."""
@@ -256,30 +256,30 @@ class ServiceHealth:
         subject, issuer = certificate.subject, certificate.issuer
         return CertificateUntrusted(subject=subject, issuer=issuer, cause="file_missing", authority=issuer)
 
-    def check_portal_backlog(self) -> Iterator[Trouble]:
-        unreported = {one.chain: one.reason for one in self._database.untold.list_items_by_chain().values()}
+    def check_portal_backlog(self) -> Iterator[HealthProblem]:
+        unreported = {one.chain: one.reason for one in self._database.portal_backlog.list_items_by_chain().values()}
         if waiting := {**unreported, **self._unreceived()}:
             named = tuple(f"{dossier}: {reason}" for dossier, reason in waiting.items())
-            yield Trouble("portal_waits", {"count": len(waiting)}, named)
+            yield HealthProblem("portal_waits", {"count": len(waiting)}, named)
 
-    def check_mail(self) -> Iterator[Trouble]:
-        if outage := self._database.letters.find_outage():
-            yield Trouble("mail_away", {"since": outage.since}, (outage.reason,))
-        latest = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD, REFUSALS_IN_A_ROW)
+    def check_mail(self) -> Iterator[HealthProblem]:
+        if outage := self._database.emails.find_outage():
+            yield HealthProblem("mail_away", {"since": outage.since}, (outage.reason,))
+        latest = self._database.emails.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD, REFUSALS_IN_A_ROW)
         refused = [*takewhile(bool, latest)]
         if len(refused) == REFUSALS_IN_A_ROW or any(map(is_relay_refusal, refused)):
             without_addresses = (re.sub(r"\S+@\S+", "…", one) for one in refused)
-            yield Trouble("mail_refused", {"count": len(refused)}, tuple(dict.fromkeys(without_addresses)))
+            yield HealthProblem("mail_refused", {"count": len(refused)}, tuple(dict.fromkeys(without_addresses)))
 
     def count_recent_emails(self) -> Mapping[str, int] | None:
         """Count the last day's accepted and refused e-mails; None if no mail server is set."""
         if not self._has_mail_server:
             return None
-        refusals = self._database.letters.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD)
+        refusals = self._database.emails.list_refusals_since(datetime.now(UTC) - MAIL_PERIOD)
         return {"accepted": refusals.count(""), "refused": sum(map(bool, refusals))}
 
-    def check_disk_space(self) -> tuple[Trouble, ...]:
-        return tuple(trouble for folder in self._folders for trouble in _check_free_space(folder))
+    def check_disk_space(self) -> tuple[HealthProblem, ...]:
+        return tuple(problem for folder in self._folders for problem in _check_free_space(folder))
 
 
 class AdministratorNotifier(PeriodicTask):
@@ -297,8 +297,8 @@ class AdministratorNotifier(PeriodicTask):
         await run_in_threadpool(self._sync_notices)
 
     def _sync_notices(self) -> None:
-        troubles = (*self._health.check_audit_log(), *self._health.check_backups())
-        self._jobs.sync_notices(one.code for one in troubles)
+        problems = (*self._health.check_audit_log(), *self._health.check_backups())
+        self._jobs.sync_notices(one.code for one in problems)
 
 
 def _list_data_folders(settings: Settings) -> Iterator[Path]:
@@ -309,9 +309,9 @@ def _list_data_folders(settings: Settings) -> Iterator[Path]:
         yield Path(url.database).parent
 
 
-def _check_free_space(folder: Path) -> Iterator[Trouble]:
+def _check_free_space(folder: Path) -> Iterator[HealthProblem]:
     # The folder is created with its first file, so it may not exist yet.
     existing = next(one for one in (folder, *folder.absolute().parents) if one.exists())
     free_mb = shutil.disk_usage(existing).free // 2**20
     if free_mb < MIN_FREE_DISK_MB:
-        yield Trouble("disk_full", {"free": free_mb}, (str(folder),))
+        yield HealthProblem("disk_full", {"free": free_mb}, (str(folder),))

@@ -89,9 +89,9 @@ class DepartureWatch(PeriodicTask):
     name = "departures"
     pause_seconds = 30.0
 
-    def __init__(self, records: CaseQueries, client: Client) -> None:
+    def __init__(self, queries: CaseQueries, client: Client) -> None:
         super().__init__()
-        self._records = records
+        self._queries = queries
         self._client = client
         self._signalled: dict[str, tuple[str, ...]] = {}
 
@@ -99,7 +99,7 @@ class DepartureWatch(PeriodicTask):
         await self.signal_departed_voters(datetime.now(UTC))
 
     async def signal_departed_voters(self, now: datetime) -> None:
-        found = await run_in_threadpool(self._records.list_ex_members_with_vote_tasks, now)
+        found = await run_in_threadpool(self._queries.list_ex_members_with_vote_tasks, now)
         for sitting in {*found, *self._signalled}:
             departed = found.get(sitting, ())
             if departed != self._signalled.get(sitting, ()):
@@ -124,8 +124,8 @@ class MemberWatch(PeriodicTask):
         await run_in_threadpool(self._follow_changes, datetime.now(UTC))
 
     def _follow_changes(self, now: datetime) -> None:
-        self._database.box.drop_absorbed_voters(now)
-        for sitting in self._database.records.list_open_sittings(EVERYTHING):
+        self._database.ballot_box.drop_absorbed_voters(now)
+        for sitting in self._database.case_queries.list_open_sittings(EVERYTHING):
             council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)
             if notices := [*invite_new_members(sitting, council, now)]:
                 self._database.cases.notify(*notices)
@@ -265,7 +265,7 @@ class ExcessRefresher(PeriodicTask):
         self._database = database
 
     async def run_once(self) -> None:
-        await run_in_threadpool(self._database.order.assign_and_get_last_position)
+        await run_in_threadpool(self._database.audit_order.assign_and_get_last_position)
         await run_in_threadpool(self._database.excesses.refresh)
 
 

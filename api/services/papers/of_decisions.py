@@ -43,7 +43,7 @@ from suyton.papers.notices import build_award_notice, build_non_award_notice
 
 
 def render_decision_docx(sources: PaperSources, decision_id: str, visibility: Visibility) -> RenderedFile:
-    decision = get_visible_decision(sources.records, visibility, decision_id)
+    decision = get_visible_decision(sources.case_queries, visibility, decision_id)
     check_paper_available(DraftPaper.DECISION, list_decision_word_drafts(decision))
     content = _build_word_draft_content(sources, decision)
     return sources.render_docx(DocumentKind.DECISION, content, decision.province_id, decision_id)
@@ -127,8 +127,8 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
     For a correction, return the corrected decision with only the corrected recipients.
     """
     corrects = decision.kind is DecisionKind.CORRECT
-    granted = sources.records.get_decision(decision.refers_to) if corrects else decision
-    after = apply_later_decisions(granted, sources.records.list_decision_changes(granted.id))
+    granted = sources.case_queries.get_decision(decision.refers_to) if corrects else decision
+    after = apply_later_decisions(granted, sources.case_queries.list_decision_changes(granted.id))
     if not corrects:
         return after
     named = {one.nomination_id for one in decision.standing}
@@ -162,7 +162,7 @@ def render_decision_pdf(
     sources: PaperSources, decision_id: str, paper: DecisionPaper, reader: Reader, *, is_download: bool = False
 ) -> RenderedFile:
     """Render one of a decision's papers; raise NotAuthorised for a certificate that the user may not print."""
-    decision = get_visible_decision(sources.records, reader.visibility, decision_id)
+    decision = get_visible_decision(sources.case_queries, reader.visibility, decision_id)
     check_paper_available(paper, list_renderable_decision_papers(sources, decision))
     if paper is DecisionPaper.PRINTED_DRAFT:
         _get_allowed_signing_methods(sources, decision).check_paper_allowed()
@@ -198,7 +198,7 @@ def _render_draft_pdf(
     The printed variant has blanks for the number and date, and its version in the footer.
     """
     rulebook = get_decision_rulebook(sources, decision)
-    referred = sources.records.get_decision(decision.refers_to) if decision.refers_to else None
+    referred = sources.case_queries.get_decision(decision.refers_to) if decision.refers_to else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
     draft = fill_in_names_and_prizes(sources, decision, rulebook, at)
@@ -214,26 +214,26 @@ def _render_draft_pdf(
 
 
 def fill_in_names_and_prizes(sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
-    priced = with_calculated_prizes(sync_draft_with_amended_award(sources.records, decision), rulebook, at)
+    priced = with_calculated_prizes(sync_draft_with_amended_award(sources.case_queries, decision), rulebook, at)
     return with_recipients(priced, sources.names_on(priced, at))
 
 
-def sync_draft_with_amended_award(records: CaseQueries, decision: Decision) -> Decision:
+def sync_draft_with_amended_award(queries: CaseQueries, decision: Decision) -> Decision:
     """Update a draft correction or cancellation to the current state of its award.
 
     A prepared PDF that no longer matches is dropped. Other decisions are returned unchanged.
     """
     if not decision.refers_to or decision.stage is not DecisionStage.IN_SIGNING:
         return decision
-    grant = records.get_decision(decision.refers_to)
-    current = sync_change_with_grant(decision, grant, records.list_decision_changes(grant.id))
+    grant = queries.get_decision(decision.refers_to)
+    current = sync_change_with_grant(decision, grant, queries.list_decision_changes(grant.id))
     return decision if current == decision else replace(current, paper=None)
 
 
 def render_result_notice(
     sources: PaperSources, nomination_id: str, paper: NoticePaper, visibility: Visibility
 ) -> RenderedFile:
-    nomination = get_visible_nomination(sources.records, visibility, nomination_id)
+    nomination = get_visible_nomination(sources.case_queries, visibility, nomination_id)
     check_paper_available(paper, list_result_notices(visibility, nomination))
     if paper is NoticePaper.NOTICE_OF_AWARD:
         content = _build_award_notice(sources, nomination)
@@ -243,7 +243,7 @@ def render_result_notice(
 
 
 def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
-    decision = apply_later_amendments(sources, sources.records.get_decision(nomination.decision_id))
+    decision = apply_later_amendments(sources, sources.case_queries.get_decision(nomination.decision_id))
     found = [one for one in decision.standing if one.nomination_id == nomination.id]
     if not found:
         raise NotDrawn(paper=NoticePaper.NOTICE_OF_AWARD.value)
@@ -272,9 +272,9 @@ def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Co
 def _find_rejecting_vote_count(sources: PaperSources, nomination: Nomination) -> LineMinutes | None:
     lines: tuple[LineMinutes, ...] = ()
     if nomination.stage is NominationStage.NOT_RECOMMENDED and nomination.sitting_id:
-        lines = build_sitting_minutes(sources.records.get_sitting(nomination.sitting_id)).lines
+        lines = build_sitting_minutes(sources.case_queries.get_sitting(nomination.sitting_id)).lines
     elif nomination.stage is NominationStage.NOT_ACCLAIMED and nomination.round_id:
-        round_ = sources.records.get_round(nomination.round_id)
+        round_ = sources.case_queries.get_round(nomination.round_id)
         minutes = build_round_minutes(round_, find_rulebook(sources.rulebooks, round_))
         lines = minutes.lines if minutes else ()
     return next((one for one in lines if one.nomination_id == nomination.id), None)
@@ -282,9 +282,9 @@ def _find_rejecting_vote_count(sources: PaperSources, nomination: Nomination) ->
 
 def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at: datetime) -> tuple[Decision, ...]:
     """Give each draft its prize money as of `at`, dropping a prepared PDF that shows other amounts."""
-    current = tuple(sync_draft_with_amended_award(sources.records, one) for one in decisions)
+    current = tuple(sync_draft_with_amended_award(sources.case_queries, one) for one in decisions)
     drafts = [one for one in current if one.stage is DecisionStage.IN_SIGNING]
-    rulebooks = load_decision_rulebooks(sources.records, sources.rulebooks, drafts)
+    rulebooks = load_decision_rulebooks(sources.case_queries, sources.rulebooks, drafts)
 
     def add_prize_money(decision: Decision) -> Decision:
         if decision.id in rulebooks:
@@ -295,10 +295,10 @@ def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at
 
     priced = tuple(map(add_prize_money, current))
     titles = {one.id: one for one in priced if one.is_title and one.stage is DecisionStage.IN_SIGNING}
-    paid = sources.records.map_prize_deductions(titles.values(), at)
+    paid = sources.case_queries.map_prize_deductions(titles.values(), at)
 
     return tuple(deduct_other_title_prizes(one, paid) if one.id in titles else one for one in priced)
 
 
 def get_decision_rulebook(sources: PaperSources, decision: Decision) -> Rulebook:
-    return load_decision_rulebook(sources.records, sources.rulebooks, decision)
+    return load_decision_rulebook(sources.case_queries, sources.rulebooks, decision)

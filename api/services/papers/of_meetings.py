@@ -65,17 +65,17 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
 
 
 def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
-    round_ = get_visible_round(sources.records, visibility, round_id)
+    round_ = get_visible_round(sources.case_queries, visibility, round_id)
     check_paper_available(paper, list_round_paper_kinds(round_))
-    cases = sources.records.find_nominations_by_id(one.nomination_id for one in round_.slate)
+    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.get_issuing_office(round_), sources.get_award_names_by_case(cases.values())
     counted_at, rulebook = _get_ballot_count_time(sources, round_), find_rulebook(sources.rulebooks, round_)
     if paper is RoundPaper.VOTE_COUNT_RECORD:
         content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
     else:
         non_voters = _list_units_that_did_not_vote(sources, round_)
-        entries = [one.entry for one in sources.records.list_chain_entries(round_.chain)]
-        units = sources.records.get_unit_histories()
+        entries = [one.entry for one in sources.case_queries.list_chain_entries(round_.chain)]
+        units = sources.case_queries.get_unit_histories()
         content = build_bloc_minutes(round_, counted_at, non_voters, office, awards, rulebook, entries, units)
     return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
@@ -83,12 +83,12 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
 def render_sitting_pdf(
     sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility
 ) -> RenderedFile:
-    sitting = get_visible_sitting(sources.records, visibility, sitting_id)
+    sitting = get_visible_sitting(sources.case_queries, visibility, sitting_id)
     check_paper_available(paper, list_sitting_paper_kinds(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
-    cases = sources.records.find_nominations_by_id(one.nomination_id for one in items)
+    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in items)
     office, awards = sources.office_of(sitting.province_id), sources.get_award_names_by_case(cases.values())
-    course = read_sitting_timeline(one.entry for one in sources.records.list_chain_entries(sitting.chain))
+    course = read_sitting_timeline(one.entry for one in sources.case_queries.list_chain_entries(sitting.chain))
     if paper is SittingPaper.COUNCIL_MINUTES:
         at = course.opened_at or sitting.stage_since
         holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
@@ -107,7 +107,7 @@ def render_sitting_pdf(
 
 
 def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
-    entries = sources.records.list_chain_entries(f"ballot:{case.tally.ballot_id}") if case.tally else ()
+    entries = sources.case_queries.list_chain_entries(f"ballot:{case.tally.ballot_id}") if case.tally else ()
     ended = {BallotStage.COUNTED, BallotStage.VOID}
     counts = (one.entry.at for one in entries if one.entry.stage_to in ended)
     return next(counts, case.stage_since)
@@ -115,4 +115,4 @@ def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> 
 
 def _list_units_that_did_not_vote(sources: PaperSources, round_: BlocRound) -> tuple[str, ...]:
     ballot_id = round_.tally.ballot_id if round_.tally else round_.ballot_id
-    return tuple(one.name for one in sources.records.get_ballot_view(ballot_id).turnout.awaited)
+    return tuple(one.name for one in sources.case_queries.get_ballot_view(ballot_id).turnout.awaited)

@@ -32,17 +32,17 @@ def list_nomination_paper_kinds(visibility: Visibility, nomination: Nomination) 
 def render_nomination_pdf(
     sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
 ) -> RenderedFile:
-    nomination = get_visible_nomination(sources.records, reader.visibility, nomination_id)
+    nomination = get_visible_nomination(sources.case_queries, reader.visibility, nomination_id)
     check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
     content, at = (_build_nomination_content(sources, nomination, paper, reader), get_proposal_time(nomination))
     return sources.render_pdf(DocumentKind(paper.value), content, at, nomination_id)
 
 
 def render_paper_for_draft_nomination(
-    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, file_format: Ending, reader: Reader
+    sources: PaperSources, nomination: Nomination, paper_kind: NominationPaper, file_format: Ending, reader: Reader
 ) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
-    kind, content = (DocumentKind(wanted.value), _build_nomination_content(sources, nomination, wanted, reader))
+    kind, content = (DocumentKind(paper_kind.value), _build_nomination_content(sources, nomination, paper_kind, reader))
     if file_format is Ending.DOCX:
         return sources.render_docx(kind, content, nomination.province_id, nomination.id)
     paper = sources.render_pdf(kind, content, nomination.stage_since, nomination.id)
@@ -67,7 +67,7 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
         log_discipline_read(sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at)
-    granted = sources.records.find_nominations_by_id(one.nomination_id for one in record.honours)
+    granted = sources.case_queries.find_nominations_by_id(one.nomination_id for one in record.honours)
     return build_achievement_report(
         nomination,
         _get_unit_as_proposed(sources, nomination),
@@ -82,7 +82,7 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
 
 def _get_unit_as_proposed(sources: PaperSources, nomination: Nomination) -> Unit:
     """Return the unit under its name when it proposed, with no short name if renamed since."""
-    unit = sources.records.get_unit(nomination.unit_id)
+    unit = sources.case_queries.get_unit(nomination.unit_id)
     if unit.name == nomination.unit_name:
         return unit
     return Unit(unit.id, nomination.unit_name)
@@ -92,7 +92,7 @@ def _find_unit_score(sources: PaperSources, nomination: Nomination) -> UnitScore
     """Return a nominated unit's score in its round; None for a person, as blocs score only units."""
     if not nomination.round_id or nomination.subject_id:
         return None
-    round_ = sources.records.get_round(nomination.round_id)
+    round_ = sources.case_queries.get_round(nomination.round_id)
     line = round_.find_line(nomination.unit_id)
     return None if line is None or line.self_score is None else UnitScore(line, round_.table)
 
@@ -103,7 +103,7 @@ def render_nomination_docx(
     reader: Reader,
     paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> RenderedFile:
-    nomination = get_visible_nomination(sources.records, reader.visibility, nomination_id)
+    nomination = get_visible_nomination(sources.case_queries, reader.visibility, nomination_id)
     check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
     content = _build_nomination_content(sources, nomination, paper, reader)
     province_id = sources.get_issuing_office(nomination, get_proposal_time(nomination)).province_id

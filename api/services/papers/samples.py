@@ -48,7 +48,7 @@ def list_word_template_placeholders(
     sources: PaperSources, draft: DraftPaper, language: Language
 ) -> tuple[FieldShown, ...]:
     # Derive the fields from a sample draft, so that the list cannot go stale.
-    office = sources.office_of(sources.records.list_provinces()[0].id)
+    office = sources.office_of(sources.case_queries.list_provinces()[0].id)
     sample = _build_sample_paper_content(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
     return tuple(
         FieldShown(
@@ -59,7 +59,7 @@ def list_word_template_placeholders(
 
 
 def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
-    offices = [sources.office_of(province.id) for province in sources.records.list_provinces()]
+    offices = [sources.office_of(province.id) for province in sources.case_queries.list_provinces()]
     return tuple(
         BasisShown(office.province, one.text, one.valid_from, one.valid_to, one.source, one.confirmed)
         for office in offices

@@ -78,7 +78,7 @@ class Reader:
 class PaperSources:
     """The dependencies for rendering papers, built once at startup."""
 
-    records: CaseQueries
+    case_queries: CaseQueries
     subject_records: SubjectRecords
     rulebooks: Rulebooks
     renderer: TypstRenderer
@@ -101,7 +101,7 @@ class PaperSources:
 
     def record_draft_download(self, draft: Decision, *, shows_version: bool = False) -> int:
         """Record a copy that somebody may print and sign; return its version, or 0 for a past day's draft."""
-        if self.prints is None or self.records.day is not None:
+        if self.prints is None or self.case_queries.day is not None:
             return 0
         return self.prints.record_print(draft, datetime.now(UTC), shows_version=shows_version)
 
@@ -112,7 +112,7 @@ class PaperSources:
     def get_issuing_office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
         """Return the office as it was at `at`, by default at the case's last stage change."""
         day = to_local_date(at or case.stage_since)
-        return self.office_of(self.records.get_province(case.province_id, day).id)
+        return self.office_of(self.case_queries.get_province(case.province_id, day).id)
 
     def get_vietnamese_label(self, vocabulary: str, code: str, /) -> str:
         return self.wording.get_label("vi", vocabulary, code)

@@ -27,7 +27,7 @@ class AwardSuggestion:
 
 
 def list_award_suggestions(
-    records: CaseQueries,
+    queries: CaseQueries,
     rulebooks: Rulebooks,
     openings: Iterable[AwardOpening],
     nominee: Candidature,
@@ -44,13 +44,13 @@ def list_award_suggestions(
         if _is_route_open(nominee, rule, opening)
         and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit)
     }
-    existing = records.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
+    existing = queries.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
     taken = {
         case.award_id
         for case in existing.values()
         if case.stage is not NominationStage.WITHDRAWN and case.kind is nominee.kind
     }
-    province = records.get_province_of_unit(nominee.unit_id)
+    province = queries.get_province_of_unit(nominee.unit_id)
     claims = (
         (
             Claim(award_id, nominee.year, nominee.kind, on=today),

@@ -24,23 +24,23 @@ def load_briefings(
     database: Database, rulebooks: Rulebooks, reader: Reader, decisions: Sequence[Decision]
 ) -> dict[str, Briefing]:
     """Map each decision's id to its briefing, if the reader belongs to its province's central offices."""
-    records, visibility = database.records, reader.visibility
+    queries, visibility = database.case_queries, reader.visibility
     decisions = [one for one in decisions if visibility.can_read_whole_province(one.province_id)]
     # A correction or cancellation follows no vote.
-    cases = records.find_nominations_by_id(
+    cases = queries.find_nominations_by_id(
         one.nomination_id for decision in decisions if decision.kind.takes_from_lists for one in decision.standing
     )
-    entries = records.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
+    entries = queries.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
     chains = {chain for one in cases.values() for chain in list_source_chains(one, entries.get(one.chain, ()))}
-    sources, units = records.map_entries_by_chain([*chains], PRECEDENT_TAGS), records.get_unit_histories()
-    summaries = load_case_summaries(records, rulebooks, visibility, cases.values())
+    sources, units = queries.map_entries_by_chain([*chains], PRECEDENT_TAGS), queries.get_unit_histories()
+    summaries = load_case_summaries(queries, rulebooks, visibility, cases.values())
     uses = database.allowances.list_uses(list(cases.values()))
     unmet = load_findings(database, reader, cases.values(), decisions)
     violations = database.consistency.map_case_violations(cases.values())
     listed = (one for decision in decisions for one in decision.standing)
     names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
     renamings = database.final_checks.map_renaming_doubts(names)
-    labels = records.label_nominees(
+    labels = queries.label_nominees(
         {
             one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))
             for decision in decisions
@@ -48,7 +48,7 @@ def load_briefings(
         }
     )
 
-    get_sitting = cache(records.get_sitting)
+    get_sitting = cache(queries.get_sitting)
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
         label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)

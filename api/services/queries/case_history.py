@@ -47,13 +47,13 @@ def load_case_history(
     database: Database, visibility: Visibility, case: Nomination, rulebook: Rulebook, until: datetime | None
 ) -> CaseHistory:
     """Merge the case's own entries with its confirmations, its officers, and its decisions' signatures and seals."""
-    records = database.records
+    queries = database.case_queries
     facts, confirmations = _load_confirmations(database, visibility, case, rulebook)
-    decisions = [one for one in _list_decision_steps(records, visibility, case) if one]
+    decisions = [one for one in _list_decision_steps(queries, visibility, case) if one]
     signed_chains = {one[0].entry.chain for one in decisions}
-    own = [_drop_shown_signer(one, signed_chains) for one in records.list_chain_entries(case.chain, visibility)]
+    own = [_drop_shown_signer(one, signed_chains) for one in queries.list_chain_entries(case.chain, visibility)]
     is_central = visibility.can_read_whole_province(case.province_id)
-    casework = records.list_chain_entries(build_casework_chain(case.id), visibility) if is_central else ()
+    casework = queries.list_chain_entries(build_casework_chain(case.id), visibility) if is_central else ()
     # Of entries with the same time, a decision's comes before the nomination's that follows from it.
     merged = merge(*decisions, own, confirmations, casework, key=lambda one: one.entry.at)
     return CaseHistory(tuple(one for one in merged if until is None or one.entry.at <= until), facts)
@@ -85,7 +85,7 @@ def _load_confirmations(
     entries = [
         one
         for subject_id in sorted({fact.subject_id for fact in facts.values()})
-        for one in database.records.list_chain_entries(f"subject:{subject_id}", visibility)
+        for one in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility)
         if one.entry.tag in _CONFIRMATION_TAGS
         and one.entry.facts.get("fact") in facts
         and not (case.is_closed and one.entry.at > case.stage_since)
@@ -94,15 +94,15 @@ def _load_confirmations(
 
 
 def _list_decision_steps(
-    records: CaseQueries, visibility: Visibility, case: Nomination
+    queries: CaseQueries, visibility: Visibility, case: Nomination
 ) -> Iterator[Sequence[SealedEntry]]:
     """Yield the entries of the case's decision, and of each that amended or cancelled its award."""
     if not case.decision_id:
         return
-    grants = records.find_decisions_by_id([case.decision_id]).values()
-    for decision in (*grants, *records.list_issued_changes([case.decision_id])):
+    grants = queries.find_decisions_by_id([case.decision_id]).values()
+    for decision in (*grants, *queries.list_issued_changes([case.decision_id])):
         if may_read_decision(visibility, decision) and any(one.nomination_id == case.id for one in decision.standing):
-            entries = records.list_chain_entries(decision.chain, visibility)
+            entries = queries.list_chain_entries(decision.chain, visibility)
             yield [one for one in entries if one.entry.tag in _SIGNING_AND_ISSUE_TAGS]
 
 

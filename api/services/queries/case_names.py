@@ -24,8 +24,8 @@ def replace_ids_with_names(
     named = dict(facts)
     if not ID_FACT_KEYS & facts.keys():
         return named
-    records = database.records
-    visibility = compute_visibility(records, reader, at)
+    queries = database.case_queries
+    visibility = compute_visibility(queries, reader, at)
     if "nomination" in facts:
         chain = f"nomination:{facts['nomination']}"
         name = _format_nomination_name(database, wording, language, chain, visibility)
@@ -38,13 +38,13 @@ def replace_ids_with_names(
         named["subject"] = name or wording.get_label(language, "noun", "nomination")
     with suppress(Unknown):
         if "round" in facts:
-            round_ = records.get_round(facts["round"])
+            round_ = queries.get_round(facts["round"])
             named["round"] = wording.format_message(
                 language, "page.round.title", bloc=round_.bloc_name, year=round_.year
             )
         if "holder" in facts:
             person = database.people.get_person(facts["holder"])
-            check_may_view_person(records.list_provinces(), reader, person, at)
+            check_may_view_person(queries.list_provinces(), reader, person, at)
             named["holder"] = person.name
     return named
 
@@ -53,7 +53,7 @@ def _format_nomination_name(
     database: Database, wording: Wording, language: Language, chain: str, visibility: Visibility
 ) -> str:
     """Return a nomination's display name, or "" if the reader may not see it."""
-    found = database.records.find_case_titles_and_facts([chain], visibility).get(chain)
+    found = database.case_queries.find_case_titles_and_facts([chain], visibility).get(chain)
     if found is None:
         return ""
     return wording.format_message(language, "named.nomination", name=found.title, **found.facts)
@@ -62,7 +62,7 @@ def _format_nomination_name(
 def _get_initiative_name(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:
     """Return the initiative's name, or its id if the reader may not see the nominee's record."""
     code = facts["initiative"]
-    nomination = database.records.get_nomination(facts["nomination"])
+    nomination = database.case_queries.get_nomination(facts["nomination"])
     if not may_read_unit_data(visibility, nomination.record_unit_id):
         return code
     record = database.subject_records.record(nomination.honoured_id, None, visibility.record_unit_ids)

@@ -56,20 +56,20 @@ _APPRAISED_STAGES = frozenset(
 
 
 def load_case_summaries(
-    records: CaseQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
+    queries: CaseQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
 ) -> dict[str, CaseSummary]:
     """Map each case's id to its summary. The caller has checked that the reader may open these cases."""
     if not cases:
         return {}
-    rounds = [mark_annulled_results(records, one) for one in _list_readable_rounds(records, visibility, cases)]
-    sittings = [mark_annulled_results(records, one) for one in _list_counted_sittings(records, visibility, cases)]
+    rounds = [mark_annulled_results(queries, one) for one in _list_readable_rounds(queries, visibility, cases)]
+    sittings = [mark_annulled_results(queries, one) for one in _list_counted_sittings(queries, visibility, cases)]
     voters: list[BlocRound | Sitting] = [*rounds, *sittings]
     boxes = {f"ballot:{id_}": id_ for one in voters for id_ in map_ballot_ids(one).values()}
-    entries = records.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *APPRAISAL_TAGS})
+    entries = queries.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *APPRAISAL_TAGS})
     times: dict[str, datetime] = {id_: entries[chain][0].at for chain, id_ in boxes.items() if chain in entries}
     votes = {one.chain: map_vote_results(one, _list_minutes_lines(rulebooks, one), times) for one in voters}
-    decisions = _map_readable_decisions(records, visibility, cases)
-    changes = records.list_issued_changes([id_ for id_, one in decisions.items() if one.stage is DecisionStage.ISSUED])
+    decisions = _map_readable_decisions(queries, visibility, cases)
+    changes = queries.list_issued_changes([id_ for id_, one in decisions.items() if one.stage is DecisionStage.ISSUED])
     recipients = {(one.id, to.nomination_id): to for one in (*decisions.values(), *changes) for to in one.standing}
 
     def summarise(case: Nomination) -> CaseSummary:
@@ -102,42 +102,42 @@ def load_summaries_for_today(
     database: Database, rulebooks: Rulebooks, reader: Reader, cases: Collection[Nomination]
 ) -> dict[str, CaseSummary]:
     """Load the summaries, and for the central offices check the appraised cases against today's records."""
-    summaries = load_case_summaries(database.records, rulebooks, reader.visibility, cases)
+    summaries = load_case_summaries(database.case_queries, rulebooks, reader.visibility, cases)
     unmet = load_findings(database, reader, (one for one in cases if one.stage in _APPRAISED_STAGES))
     return {id_: replace(one, unmet=unmet.get(id_, ())) for id_, one in summaries.items()}
 
 
-def find_readable_round(records: CaseQueries, visibility: Visibility, case: Nomination) -> BlocRound | None:
+def find_readable_round(queries: CaseQueries, visibility: Visibility, case: Nomination) -> BlocRound | None:
     """Return the case's round, if it has one and the reader may read it."""
     if not case.round_id:
         return None
-    round_ = records.get_round(case.round_id)
-    return mark_annulled_results(records, round_) if may_read_round(visibility, round_) else None
+    round_ = queries.get_round(case.round_id)
+    return mark_annulled_results(queries, round_) if may_read_round(visibility, round_) else None
 
 
 def _list_readable_rounds(
-    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
+    queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[BlocRound]:
     ids = {one.round_id for one in cases} - {""}
-    return [one for one in records.find_rounds_by_id(ids).values() if may_read_round(visibility, one)] if ids else []
+    return [one for one in queries.find_rounds_by_id(ids).values() if may_read_round(visibility, one)] if ids else []
 
 
 def _list_counted_sittings(
-    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
+    queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[Sitting]:
     ids = {one.sitting_id for one in cases if visibility.can_read_whole_province(one.province_id)} - {""}
     found = []
     for sitting_id in sorted(ids):
         with suppress(Unknown):  # on a past day, a sitting from before the daily snapshots has none
-            found.append(records.get_sitting(sitting_id))
+            found.append(queries.get_sitting(sitting_id))
     return [one for one in found if one.stage in COUNTED_STAGES]
 
 
 def _map_readable_decisions(
-    records: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
+    queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> dict[str, Decision]:
     ids = {one.decision_id for one in cases} - {""}
-    found = records.find_decisions_by_id(ids) if ids else {}
+    found = queries.find_decisions_by_id(ids) if ids else {}
     return {id_: one for id_, one in found.items() if may_read_decision(visibility, one)}
 
 
@@ -189,7 +189,7 @@ def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool 
     return LaterDecision(change.kind, change.number, change.dated_on, change.signer_name, recovered_vnd, names)
 
 
-def summarise_decision(records: CaseQueries, decision: Decision) -> AwardGrant:
+def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:
     """Sum up a whole decision as a case's summary does its part of it."""
     return AwardGrant(
         number=decision.number,
@@ -200,6 +200,6 @@ def summarise_decision(records: CaseQueries, decision: Decision) -> AwardGrant:
         is_issued=decision.stage is DecisionStage.ISSUED,
         changes=tuple(
             _summarise_change(one, one.total_vnd, is_partial=one.names < decision.names)
-            for one in records.list_issued_changes([decision.id])
+            for one in queries.list_issued_changes([decision.id])
         ),
     )

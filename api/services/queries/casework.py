@@ -47,5 +47,5 @@ def list_copy_hints(
 ) -> list[CopyHint]:
     if not actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at):
         raise NotAuthorised(act=NominationAct.PASS_APPRAISAL, roles=Role.STANDING_OFFICER)
-    copies = database.copies.list_possible_copies(case, visibility)
+    copies = database.duplicate_dossiers.list_possible_copies(case, visibility)
     return [CopyHint(one.case.id, one.has_same_report, one.has_same_summary) for one in copies]

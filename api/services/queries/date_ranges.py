@@ -60,7 +60,7 @@ _PERIOD_PATTERNS = {
     rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil ))(?:{_MONTHS.replace(' ', '|')}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
-_ANY_PERIOD = re.compile("|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _PERIOD_PATTERNS.items()))
+_ANY_PERIOD = re.compile("|".join(rf"(?P<{kind}>\b(?:{pattern})\b)" for kind, pattern in _PERIOD_PATTERNS.items()))
 _KINDS_WITH_YEAR = {"half", "month", "quarter"}
 
 

@@ -17,16 +17,16 @@ class DisplayNames:
     """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
     def __init__(
-        self, records: CaseQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
+        self, queries: CaseQueries, accounts: Accounts, today: date, name_role: Callable[[str], str] | None = None
     ) -> None:
         self._name_role = name_role
-        self._records = records
+        self._queries = queries
         self._accounts = accounts
         self._today = today
 
     @cached_property
     def unit_histories(self) -> UnitHistories:
-        return self._records.get_unit_histories()
+        return self._queries.get_unit_histories()
 
     @cached_property
     def unit_names_by_id(self) -> dict[str, str]:
@@ -36,11 +36,11 @@ class DisplayNames:
 
     @cached_property
     def blocs_by_id(self) -> dict[str, Bloc]:
-        return {bloc.id: bloc for bloc in self._records.list_blocs()}
+        return {bloc.id: bloc for bloc in self._queries.list_blocs()}
 
     @cached_property
     def provinces_by_id(self) -> dict[str, Province]:
-        return {province.id: province for province in self._records.list_provinces()}
+        return {province.id: province for province in self._queries.list_provinces()}
 
     def get_unit_name(self, unit_id: str) -> str:
         """Return a unit's name, or the province's for the imported records that belong to no unit."""
@@ -58,7 +58,7 @@ class DisplayNames:
 
     def list_active_units(self, province_id: str) -> list[str]:
         """List the ids of a province's units that have not ended, sorted by name."""
-        active = filter(self.is_unit_active, self._records.list_administered_units(province_id))
+        active = filter(self.is_unit_active, self._queries.list_administered_units(province_id))
         return sorted(active, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
 
     def list_assignable_roles(self, province_id: str) -> list[Office]:
@@ -88,7 +88,7 @@ class DisplayNames:
             bloc_id, _, year = scope_id.partition("/")
             return f"{self.get_bloc_name(bloc_id)}, {year}" if year else self.get_bloc_name(bloc_id)
         if scope_id.startswith("sitting:"):
-            return self._records.get_sitting(scope_id.removeprefix("sitting:")).council_name
+            return self._queries.get_sitting(scope_id.removeprefix("sitting:")).council_name
         return self._body_names_by_id.get(scope_id) or self.names_by_account_id.get(scope_id, scope_id)
 
     @cached_property
@@ -103,5 +103,5 @@ class DisplayNames:
             found[province.id] = province.name
             found[province.standing_body_id] = province.standing_body_name
             if province.council_id:
-                found[province.council_id] = self._records.get_council(province.council_id).name
+                found[province.council_id] = self._queries.get_council(province.council_id).name
         return found

@@ -33,45 +33,45 @@ IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, Nominatio
 
 
 def explain_nomination_status(
-    records: CaseQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
+    queries: CaseQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
 ) -> Explanation:
     """Explain a nomination's stage as far as the reader may know; raise RulesMissing if its rule pack is gone."""
-    entries = (sealed.entry for sealed in records.list_chain_entries(nomination.chain))
+    entries = (sealed.entry for sealed in queries.list_chain_entries(nomination.chain))
     return explain_case_status(
         nomination,
         rulebooks.of(nomination),
-        list_nomination_and_parent_tasks(records, nomination, visibility),
+        list_nomination_and_parent_tasks(queries, nomination, visibility),
         now,
         find_last_station_stage(entries),
     )
 
 
 def list_nomination_and_parent_tasks(
-    records: CaseQueries, nomination: Nomination, visibility: Visibility
+    queries: CaseQueries, nomination: Nomination, visibility: Visibility
 ) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
-    found = records.list_case_tasks(nomination.chain)
+    found = queries.list_case_tasks(nomination.chain)
     if nomination.stage in IN_ROUND_STAGES:
-        return (*found, *list_tasks_and_pending_votes(records, records.get_round(nomination.round_id)))
+        return (*found, *list_tasks_and_pending_votes(queries, queries.get_round(nomination.round_id)))
     # Only the province's centre may see which council votes or signatures are pending.
     is_central = visibility.can_read_whole_province(nomination.province_id)
     if is_central and nomination.stage is NominationStage.IN_COUNCIL:
-        return (*found, *list_tasks_and_pending_votes(records, records.get_sitting(nomination.sitting_id)))
+        return (*found, *list_tasks_and_pending_votes(queries, queries.get_sitting(nomination.sitting_id)))
     if is_central and nomination.stage is NominationStage.IN_SIGNING:
-        return (*found, *records.list_case_tasks(f"decision:{nomination.decision_id}"))
+        return (*found, *queries.list_case_tasks(f"decision:{nomination.decision_id}"))
     return found
 
 
-def list_tasks_and_pending_votes(records: CaseQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
-    voters = records.list_case_tasks(f"ballot:{body.ballot_id}") if body.ballot_id else ()
-    return (*records.list_case_tasks(body.chain), *voters)
+def list_tasks_and_pending_votes(queries: CaseQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
+    voters = queries.list_case_tasks(f"ballot:{body.ballot_id}") if body.ballot_id else ()
+    return (*queries.list_case_tasks(body.chain), *voters)
 
 
 class DeadlineSources:
     """Finds the legal clauses behind deadlines. Caches nominations for one request."""
 
-    def __init__(self, records: CaseQueries, rulebooks: Rulebooks) -> None:
-        self._records = records
+    def __init__(self, queries: CaseQueries, rulebooks: Rulebooks) -> None:
+        self._queries = queries
         self._rulebooks = rulebooks
         self._cases: dict[str, Nomination] = {}
         self._first_of: dict[str, str] = {}
@@ -83,12 +83,12 @@ class DeadlineSources:
         timed = [task.subject.partition(":")[::2] for task in all_tasks if task.until]
         drafts = {subject for case_type, subject in timed if case_type == "decision"} - set(self._first_of)
         if drafts:
-            for found in self._records.find_decisions_by_id(sorted(drafts)).values():
+            for found in self._queries.find_decisions_by_id(sorted(drafts)).values():
                 first = next((one.nomination_id for one in found.recipients), "")
                 self._first_of[found.id] = first
         missing = {self._find_governing_nomination_id(task) for task in all_tasks if task.until} - {"", *self._cases}
         if missing:
-            self._cases |= self._records.find_nominations_by_id(sorted(missing))
+            self._cases |= self._queries.find_nominations_by_id(sorted(missing))
         return {task: self._find_deadline_clause(task, self._find_governing_nomination_id(task)) for task in all_tasks}
 
     def _find_governing_nomination_id(self, task: Task) -> str:

@@ -31,4 +31,4 @@ def load_doubts(database: Database, reader: Reader, case: Nomination) -> list[Fi
 
 def _log_reader(database: Database, reader: Reader, case: Nomination, findings: Iterable[Finding]) -> None:
     if any(map(reveals_discipline, findings)):
-        log_discipline_read(database.personal, case.honoured_id, case.record_unit_id, reader.actor, reader.at)
+        log_discipline_read(database.user_data, case.honoured_id, case.record_unit_id, reader.actor, reader.at)

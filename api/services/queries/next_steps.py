@@ -56,15 +56,15 @@ class NextStep:
 
 
 def list_steps_of_caller(
-    records: CaseQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
+    queries: CaseQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
 ) -> list[NextStep]:
     """List the awaited steps that the actor may take, and then the other acts that are open to them."""
-    actor = limit_actor_to_case(records, actor, case, at)
-    tasks = _list_awaited_tasks(records, visibility, case)
+    actor = limit_actor_to_case(queries, actor, case, at)
+    tasks = _list_awaited_tasks(queries, visibility, case)
     steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
     if isinstance(case, Nomination):
         if any(task.act == NominationAct.PLACE_ON_AGENDA for task in tasks):  # the secretary may too, without a task
-            council_id = records.get_province(case.province_id).council_id
+            council_id = queries.get_province(case.province_id).council_id
             convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
             steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
         steps += _list_open_acts(case, actor, at)
@@ -85,16 +85,16 @@ def _list_open_acts(case: Nomination, actor: Actor, at: datetime) -> Iterator[Ne
                 yield NextStep(case.chain, request.act, scope_id=asked.agency_id)
 
 
-def _list_awaited_tasks(records: CaseQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
+def _list_awaited_tasks(queries: CaseQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:
     if isinstance(case, Nomination):
         if case.stage not in {*IN_ROUND_STAGES, NominationStage.IN_COUNCIL, NominationStage.IN_SIGNING}:
             return list_open_tasks(case)  # on no list, so its state says it all, without a query
-        tasks = list_nomination_and_parent_tasks(records, case, visibility)
+        tasks = list_nomination_and_parent_tasks(queries, case, visibility)
         sees_sitting = case.stage is NominationStage.IN_COUNCIL and visibility.can_read_whole_province(case.province_id)
-        return (*tasks, *_list_item_tasks(records.get_sitting(case.sitting_id))) if sees_sitting else tasks
+        return (*tasks, *_list_item_tasks(queries.get_sitting(case.sitting_id))) if sees_sitting else tasks
     if isinstance(case, Decision):
-        return records.list_case_tasks(case.chain) if visibility.can_read_whole_province(case.province_id) else ()
-    return (*list_tasks_and_pending_votes(records, case), *_list_item_tasks(case))
+        return queries.list_case_tasks(case.chain) if visibility.can_read_whole_province(case.province_id) else ()
+    return (*list_tasks_and_pending_votes(queries, case), *_list_item_tasks(case))
 
 
 def _list_item_tasks(case: BlocRound | Sitting) -> Iterator[Task]:
@@ -159,7 +159,7 @@ def find_missing_steps(
         _asks_why_step_is_skipped(error) or isinstance(error, (*_WAITS_FOR_TASKS, errors.Unknown, errors.NoCandidates))
     ):
         return error, []
-    visibility = compute_visibility(database.records, actor, at)
+    visibility = compute_visibility(database.case_queries, actor, at)
     if isinstance(error, errors.Unknown | errors.NoCandidates):
         steps = _list_steps_behind_other_refusal(database, visibility, error, chain)
         return (errors.StepMissing(act=steps[0].act, role=steps[0].role or "") if steps else error), steps
@@ -181,7 +181,7 @@ def _is_vote_over(database: Database, visibility: Visibility, chain: str, stage:
     """Return whether a case that was refused at this stage of voting waits only for the count, or has it by now."""
     with suppress(errors.Unknown):
         if chain.startswith(("nomination:", "round:", "sitting:")) and may_read_case(database, visibility, chain):
-            case = database.records.get_case(chain)
+            case = database.case_queries.get_case(chain)
             sees_votes = isinstance(case, BlocRound) or visibility.can_read_whole_province(case.province_id)
             return sees_votes and (not steps or case.stage != stage)
     return False
@@ -194,39 +194,39 @@ def _list_steps_behind_other_refusal(
         return [NextStep(chain, NominationAct.PROPOSE, Role.UNIT_OFFICER)] if chain.startswith("round:") else []
     noun, missing_id = error.facts["noun"], error.facts["id"]
     if noun == "round":
-        return _list_steps_to_open_round(database.records, visibility, missing_id)
+        return _list_steps_to_open_round(database.case_queries, visibility, missing_id)
     if noun == "ballot":
         for owner in (f"{owner_type}:{missing_id.rpartition('.')[0]}" for owner_type in ("round", "sitting")):
             with suppress(errors.Unknown):
-                if database.records.get_case(owner).stage in _BEFORE_VOTE:
+                if database.case_queries.get_case(owner).stage in _BEFORE_VOTE:
                     return _list_awaited_steps(database, visibility, owner)
     return []
 
 
 def _list_awaited_steps(database: Database, visibility: Visibility, chain: str) -> list[NextStep]:
     case_type, _, case_id = chain.partition(":")
-    records = database.records
+    queries = database.case_queries
     if case_type not in {"nomination", "round", "sitting", "decision"}:
         return []
     try:
         if not may_read_case(database, visibility, chain):
             return []
     except errors.Unknown:
-        return _list_steps_to_open_round(records, visibility, case_id) if case_type == "round" else []
+        return _list_steps_to_open_round(queries, visibility, case_id) if case_type == "round" else []
     case = (
-        get_visible_nomination(records, visibility, case_id) if case_type == "nomination" else records.get_case(chain)
+        get_visible_nomination(queries, visibility, case_id) if case_type == "nomination" else queries.get_case(chain)
     )
-    return [NextStep.from_task(task) for task in _list_awaited_tasks(records, visibility, case)]
+    return [NextStep.from_task(task) for task in _list_awaited_tasks(queries, visibility, case)]
 
 
-def _list_steps_to_open_round(records: CaseQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
+def _list_steps_to_open_round(queries: CaseQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
     """List the step towards a round that does not exist yet; none if its bloc is not the reader's."""
     try:
         year, bloc_id = bloc_round.split_round_id(round_id)
-        bloc = records.get_bloc(bloc_id)
+        bloc = queries.get_bloc(bloc_id)
     except (ValueError, errors.Unknown):
         return []
-    years = {bloc_round.build_round_id(bloc_id, one.year) for one in records.list_bloc_years(bloc_id)}
+    years = {bloc_round.build_round_id(bloc_id, one.year) for one in queries.list_bloc_years(bloc_id)}
     # Whether the round of a known year exists is only for its members to know.
     own_round_ids = {round_id} if round_id in years else years
     is_concerned = visibility.can_read_whole_province(bloc.province_id) or own_round_ids & {*visibility.round_ids}

@@ -38,7 +38,7 @@ def can_unit_still_propose(round_: BlocRound, unit_id: str) -> bool:
 
 
 def list_awards_proposable_today(
-    records: CaseQueries,
+    queries: CaseQueries,
     rulebooks: Rulebooks,
     names: DisplayNames,
     visibility: Visibility,
@@ -51,14 +51,14 @@ def list_awards_proposable_today(
     units = sorted(active_units, key=lambda unit_id: (unit_id not in own_units, unit_id))
     today, merit = to_local_date(now), CommendationKind.MERIT
     openings = []
-    for unit, round_ in product(units, records.list_open_rounds(visibility.round_ids)):
+    for unit, round_ in product(units, queries.list_open_rounds(visibility.round_ids)):
         has_say = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit, now)
         if has_say and can_unit_still_propose(round_, unit):
             unit_kind = names.unit_histories.get_history(unit).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
             openings.append(AwardOpening(unit, round_.year, merit, awards, round_))
     for unit in units:
-        rules = rulebooks.in_force(records.get_province_of_unit(unit).id)
+        rules = rulebooks.in_force(queries.get_province_of_unit(unit).id)
         unit_kind = names.unit_histories.get_history(unit).kind
         for year, kind in product(rules.list_open_award_years(today), CommendationKind):
             rulebook = rules.select_rulebook_for_case(kind, year, today)

@@ -48,10 +48,10 @@ _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
 
 def list_recent_acts(database: Database, account_id: str, at: datetime) -> Iterator[RecentAct]:
     query = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD)
-    entries = database.records.list_audit_entries(query, limit=MAX_ENTRIES).items
+    entries = database.case_queries.list_audit_entries(query, limit=MAX_ENTRIES).items
     # Votes are independent: a later vote does not follow from an earlier one.
     positions = {(one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG}
-    next_acts = database.watching.find_entries_by_sequence(positions)
+    next_acts = database.changes.find_entries_by_sequence(positions)
     for one in entries:
         found = next_acts.get((one.entry.chain, one.sequence + 1))
         if found is None:

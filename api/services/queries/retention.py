@@ -22,14 +22,14 @@ Dossier = Nomination | Decision
 
 
 def list_permanent_dossiers(database: Database, rulebooks: Rulebooks, province_id: str, year: int) -> list[Dossier]:
-    records = database.records
-    visibility = records.get_provincial_staff_visibility(province_id)
+    queries = database.case_queries
+    visibility = queries.get_provincial_staff_visibility(province_id)
     issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
     granted = NominationFilter(
         stages=GRANTED_STAGES, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
     )
-    decisions = iterate_all_items(partial(records.list_decisions, filters=issued))
-    nominations = iterate_all_items(partial(records.list_nominations, granted))
+    decisions = iterate_all_items(partial(queries.list_decisions, filters=issued))
+    nominations = iterate_all_items(partial(queries.list_nominations, granted))
     return [
         *sorted((one for one in decisions if one.province_id == province_id), key=get_decision_date),
         *(one for one in nominations if _is_retained_permanently(one, rulebooks)),
@@ -51,7 +51,9 @@ def list_awaiting_handover(
     """List the year's permanent dossiers that the archive has not received; none until the year has ended."""
     if year >= today.year:
         return []
-    handed_over = {chain for one in database.centres.list_archive_handovers(province_id) for chain in one.dossiers}
+    handed_over = {
+        chain for one in database.province_settings.list_archive_handovers(province_id) for chain in one.dossiers
+    }
     dossiers = list_permanent_dossiers(database, rulebooks, province_id, year)
     return [one for one in dossiers if one.chain not in handed_over]
 
@@ -72,7 +74,7 @@ def find_handover_status(database: Database, rulebooks: Rulebooks, case: Dossier
     if not is_permanent:
         return None
     due = load_retention_periods().compute_handover_deadline(get_dossier_end_date(case).year)
-    return HandoverStatus(due, database.centres.find_dossier_handover(case.chain))
+    return HandoverStatus(due, database.province_settings.find_dossier_handover(case.chain))
 
 
 def list_missing_papers(case: Dossier, rulebooks: Rulebooks) -> list[str]:

@@ -11,9 +11,9 @@ from suyton.domain.sitting.state import Sitting
 from workflows.messages import CaseStatus, build_status
 
 
-def read_stored_status(records: CaseQueries, case: StoredCase) -> CaseStatus:
+def read_stored_status(queries: CaseQueries, case: StoredCase) -> CaseStatus:
     tasks, holder = (
-        records.list_case_tasks(case.chain),
+        queries.list_case_tasks(case.chain),
         find_awaited_chain(case) if isinstance(case, Nomination) else "",
     )
     if isinstance(case, Nomination | Decision):
@@ -23,5 +23,5 @@ def read_stored_status(records: CaseQueries, case: StoredCase) -> CaseStatus:
     else:
         due_at = {RoundStage.SCORING: case.scores_due_at, RoundStage.BALLOTING: case.ballot_closes_at}.get(case.stage)
     awaited = ", ".join(dict.fromkeys(f"{task.role} to {task.act}" for task in tasks))
-    last_act = build_receipt(records.list_chain_entries(case.chain)[-1])
+    last_act = build_receipt(queries.list_chain_entries(case.chain)[-1])
     return build_status(case, due_at, awaited or holder or "the votes", tasks, last_act)

@@ -84,7 +84,7 @@ class Reconciler(PeriodicTask):
         since, until = self._acts_checked_until, now - SETTLED_AFTER
         if is_thorough:
             since = min(since, until - LOOKBACK)
-        unknown = await list_cases_with_unknown_act(self._database.records, self._client, since, until)
+        unknown = await list_cases_with_unknown_act(self._database.case_queries, self._client, since, until)
         self._suspects |= dict.fromkeys(unknown)
         self._acts_checked_until = until
         self._is_in_doubt = await self._reconcile_suspects()

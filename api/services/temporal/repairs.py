@@ -119,7 +119,7 @@ class WorkflowRepairer:
 
     def __init__(self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE) -> None:
         self._client = client
-        self._records = database.records
+        self._queries = database.case_queries
         self._progress = database.progress
         self._messages = database.messages
         self._rulebooks = rulebooks
@@ -244,7 +244,7 @@ class WorkflowRepairer:
 
     def _has_changed_since_refusal(self, chain: str, refusal: DomainError) -> bool:
         try:
-            found = self._records.get_case(chain)
+            found = self._queries.get_case(chain)
         except Unknown:  # the act would have created it
             return False
         if refusal.revision is None or "nomination" in refusal.facts:
@@ -273,7 +273,7 @@ class WorkflowRepairer:
     async def restart_lost_draft(self, chain: str) -> None:
         """Restart the lost decision from which a nomination may be asking to be struck out."""
         if chain.startswith("nomination:") and not await self._is_case_closed(chain):
-            nomination = await run_in_threadpool(self._records.get_nomination, chain.partition(":")[2])
+            nomination = await run_in_threadpool(self._queries.get_nomination, chain.partition(":")[2])
             if nomination.stage is NominationStage.IN_SIGNING:
                 await self.restart_if_lost(decision_workflow_id(nomination.decision_id))
 
@@ -336,9 +336,9 @@ class WorkflowRepairer:
 
     def _rebuild_workflow_input(self, chain: str) -> AnyCase:
         """Rebuild the input that the workflow would have passed to continue-as-new."""
-        stored = self._records.get_case(chain)
-        case = build_workflow_input(stored, self._records, self._rulebooks, reopens=stored.is_closed)
-        latest = self._records.list_chain_entries(chain)[-RECEIPTS_KEPT:]
+        stored = self._queries.get_case(chain)
+        case = build_workflow_input(stored, self._queries, self._rulebooks, reopens=stored.is_closed)
+        latest = self._queries.list_chain_entries(chain)[-RECEIPTS_KEPT:]
         return replace(case, receipts={one.entry.key: build_receipt(one) for one in latest})
 
 

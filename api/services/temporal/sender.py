@@ -76,7 +76,7 @@ class ActSender:
 
     def __init__(self, client: Client, database: Database, repairs: WorkflowRepairer) -> None:
         self._client = client
-        self._records = database.records
+        self._queries = database.case_queries
         self._accounts = database.accounts
         self._progress = database.progress
         self._messages = database.messages
@@ -88,11 +88,11 @@ class ActSender:
 
     def find_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Look the act up in the audit log; raise IdempotencyKeyReused if it was another act."""
-        found = self._records.find_act_receipt(sent_act.chain, sent_act.id)
+        found = self._queries.find_act_receipt(sent_act.chain, sent_act.id)
         return None if found is None else _check_receipt_matches_act(found, sent_act)
 
     def load_case(self, sent_act: SentAct) -> Any:
-        return self._records.get_case(sent_act.chain)
+        return self._queries.get_case(sent_act.chain)
 
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
         """Wait until the messages of a new act's case are taken, and those for the nominations that it names.
@@ -167,7 +167,7 @@ class ActSender:
         done = await self.find_receipt_async(sent_act)
         if done is None:
             return None
-        chain = await run_in_threadpool(self._records.list_chain_entries, done.chain)
+        chain = await run_in_threadpool(self._queries.list_chain_entries, done.chain)
         return done if chain[-1].sequence > done.sequence else None
 
     async def send_opening_act(self, sent_act: SentAct, case: AnyCase) -> Receipt:

@@ -55,7 +55,7 @@ def find_run_method(case: AnyCase) -> CaseRun:
             return DecisionWorkflow.run
 
 
-def build_workflow_input(stored: StoredCase, records: CaseQueries, rulebooks: Rulebooks, *, reopens: bool) -> AnyCase:
+def build_workflow_input(stored: StoredCase, queries: CaseQueries, rulebooks: Rulebooks, *, reopens: bool) -> AnyCase:
     case: NominationCase | RoundCase | DecisionCase
     match stored:
         case Nomination():
@@ -63,9 +63,9 @@ def build_workflow_input(stored: StoredCase, records: CaseQueries, rulebooks: Ru
         case BlocRound():
             case = RoundCase(stored, narrow_rulebook_for_round(rulebooks.of(stored)))
         case Sitting():
-            return SittingCase(stored, load_sitting_rulebook(records, rulebooks, stored))
+            return SittingCase(stored, load_sitting_rulebook(queries, rulebooks, stored))
         case Decision():
-            rulebook = load_decision_rulebook(records, rulebooks, stored)
+            rulebook = load_decision_rulebook(queries, rulebooks, stored)
             # An annulment reopens nominations with this rulebook, and they may be appraised again.
             case = DecisionCase(
                 stored, rulebook if stored.is_on_paper or stored.annulled_entries else rulebook.to_vote_on()

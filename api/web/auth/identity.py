@@ -61,7 +61,7 @@ class Caller:
     account: Account
     actor: Actor
     at: datetime
-    told_by: str = ""
+    source_event: str = ""
     """Source and id of the external event that an API client passes on; else empty."""
     reads_only: bool = False
     """Whether the request uses a read-only token."""
@@ -85,7 +85,7 @@ def authenticate_caller(
             session without the CSRF token.
     """
     container, now = get_app_container(request), datetime.now(UTC)
-    with container.database.outside_moment():
+    with container.database.bypass_snapshot():
         found = (
             _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
         )
@@ -94,7 +94,7 @@ def authenticate_caller(
         actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READ_METHODS
-        visibility = compute_visibility(container.records, actor, now, found.provinces.values) if is_read else None
+        visibility = compute_visibility(container.case_queries, actor, now, found.provinces.values) if is_read else None
     reads_only = found.token is not None and found.token.reads_only
     caller = Caller(found.account, actor, now, reads_only=reads_only, visibility=visibility)
     request.state.actor = caller.actor  # the error handler redacts refusals for this user

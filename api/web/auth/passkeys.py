@@ -30,7 +30,7 @@ def needs_passkey_check(caller: Identity, now: datetime) -> bool:
 
 
 def lacks_required_passkey(container: Container, actor: Actor, now: datetime) -> bool:
-    is_required = is_passkey_required(actor, container.records.list_provinces(), now)
+    is_required = is_passkey_required(actor, container.case_queries.list_provinces(), now)
     return is_required and not container.database.passkeys.has_passkey(actor.account_id)
 
 

@@ -116,7 +116,7 @@ class BodyLimitMiddleware:
     ) -> None:
         self._app = app
         self._limit_mb = limit_mb
-        self._patience = drain_seconds
+        self._seconds_left = drain_seconds
         self._grace = grace_seconds
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -131,7 +131,7 @@ class BodyLimitMiddleware:
         body = _LimitedBodyReader(scope, receive, self._limit_mb, self._grace)
 
         async def drain_body_then_send(message: Message) -> None:
-            if message["type"] == "http.response.start" and not await body.drain_body(self._patience):
+            if message["type"] == "http.response.start" and not await body.drain_body(self._seconds_left):
                 message["headers"] = [*message.get("headers", []), (b"connection", b"close")]
             await send(message)
 
@@ -146,7 +146,7 @@ class _LimitedBodyReader:
         self._headers = Headers(scope=scope)
         self._receive = receive
         self._upload_limit_mb = upload_limit_mb
-        self._grace = self._patience = grace_seconds
+        self._grace = self._seconds_left = grace_seconds
         """The maximum and the remaining seconds to wait for the sender."""
         self._taken = 0
         self._is_too_long = False
@@ -185,10 +185,10 @@ class _LimitedBodyReader:
             return await self._receive()
         began = time.monotonic()
         try:
-            async with asyncio.timeout(self._patience):
+            async with asyncio.timeout(self._seconds_left):
                 message = await self._receive()
         except TimeoutError:
-            self._patience = 0
+            self._seconds_left = 0
             raise BodyRefused(408, "request_too_slow") from None
         if message["type"] == "http.disconnect":
             # Nobody reads this response, but it keeps a disconnect from counting as a server error.
@@ -196,7 +196,7 @@ class _LimitedBodyReader:
         size = len(message.get("body", b""))
         # Count only the time spent waiting, not our own processing time.
         regained = size / MIN_BYTES_PER_SECOND - (time.monotonic() - began)
-        self._patience = min(self._grace, self._patience + regained)
+        self._seconds_left = min(self._grace, self._seconds_left + regained)
         self._taken += size
         self._has_more = message.get("more_body", False)
         return message

@@ -11,16 +11,16 @@ from pydantic import TypeAdapter, ValidationError
 
 from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.ballot import Ballot, Choice
-from suyton.domain.ballot.published import PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper
 
 _PADDING_MARK = b"\x80"
-_PAPER_ADAPTER = TypeAdapter(PublishedPaper)
+_PAPER_ADAPTER = TypeAdapter(PublishedBallotPaper)
 
 
 def compute_padded_size(ballot: Ballot) -> int:
     """Return the padded size of the longest possible ballot paper; it uses public data, so reveals no vote."""
     longest = _find_longest_in_json(Choice)
-    paper = PublishedPaper(
+    paper = PublishedBallotPaper(
         {candidate.nomination_id: Choice(longest) for candidate in ballot.slate},
         "" if ballot.secret else _find_longest_in_json(voter.id for voter in ballot.roll),
         "" if ballot.secret else _find_longest_in_json(voter.name for voter in ballot.roll),
@@ -28,7 +28,7 @@ def compute_padded_size(ballot: Ballot) -> int:
     return len(_serialize_ballot_paper(paper)) + len(_PADDING_MARK)
 
 
-def serialize_padded_ballot_paper(paper: PublishedPaper, size: int) -> bytes:
+def serialize_padded_ballot_paper(paper: PublishedBallotPaper, size: int) -> bytes:
     """Serialize a paper, padded to ``size`` bytes; raise ValueError if it is longer, as it would stand out."""
     text = _serialize_ballot_paper(paper) + _PADDING_MARK
     if len(text) > size:
@@ -37,7 +37,7 @@ def serialize_padded_ballot_paper(paper: PublishedPaper, size: int) -> bytes:
     return text.ljust(size, b"\x00")
 
 
-def parse_padded_ballot_paper(content: bytes) -> PublishedPaper:
+def parse_padded_ballot_paper(content: bytes) -> PublishedBallotPaper:
     """Remove the padding and parse a paper. Raises ValueError if it is invalid."""
     text, mark, rest = content.rpartition(_PADDING_MARK)
     if not mark or rest.strip(b"\x00"):
@@ -48,7 +48,7 @@ def parse_padded_ballot_paper(content: bytes) -> PublishedPaper:
     raise ValueError("a sealed paper holds no choices")
 
 
-def _serialize_ballot_paper(paper: PublishedPaper) -> bytes:
+def _serialize_ballot_paper(paper: PublishedBallotPaper) -> bytes:
     return to_canonical_json(_PAPER_ADAPTER.dump_python(paper, mode="json")).encode()
 
 

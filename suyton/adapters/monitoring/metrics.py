@@ -77,7 +77,7 @@ class DatabaseMetrics:
     def _collect_case_and_backlog_gauges(self) -> Iterator[Metric]:
         up_description = "Whether this process can reach the database."
         try:
-            metrics = self._database.records.collect_metrics(datetime.now(UTC))
+            metrics = self._database.case_queries.collect_metrics(datetime.now(UTC))
         except SQLAlchemyError:
             yield _build_gauge("register_up", up_description, {(): 0})
             return
@@ -85,8 +85,8 @@ class DatabaseMetrics:
         yield _build_gauge("cases", "Open cases.", metrics.cases, "noun", "stage")
         yield _build_gauge("overdue_cases", "Cases past their deadline.", metrics.overdue, "noun")
         yield _build_gauge("waiting_tasks", "Open tasks of users.", metrics.tasks, "role")
-        untold = "Encrypted ballot papers not yet reported to Temporal."
-        yield _build_gauge("untold_papers", untold, {(): metrics.untold_papers})
+        unsignalled = "Encrypted ballot papers not yet reported to Temporal."
+        yield _build_gauge("untold_papers", unsignalled, {(): metrics.unsignalled_votes})
         undelivered = "Messages not yet delivered to other systems; e-mails rejected today."
         yield _build_gauge("undelivered", undelivered, metrics.undelivered, "to")
         last = metrics.backed_up_at

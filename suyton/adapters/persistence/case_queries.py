@@ -22,7 +22,7 @@ from suyton.adapters.persistence.queries.as_of import (
 )
 from suyton.adapters.persistence.queries.nomination_queries import (
     EVERYTHING,
-    CaseLists,
+    CaseIndexQueries,
     Visibility,
     build_visibility_conditions,
 )
@@ -94,7 +94,15 @@ def _build_past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotV
 
 
 class CaseQueries(
-    OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics, MostHonouredQueries
+    OrganisationQueries,
+    DecisionQueries,
+    AuditQueries,
+    CaseIndexQueries,
+    Tasks,
+    Todos,
+    Search,
+    Statistics,
+    MostHonouredQueries,
 ):
     """Joins all read-only database queries on cases, organisation, tasks, audit log, search and statistics."""
 
@@ -137,8 +145,8 @@ class CaseQueries(
             case "decision":
                 state = self.get_decision(subject_id)
                 with self._transactions.open_read_session() as session:
-                    ways = read_past_signing_options(session, state, end_of_day(self.day))
-                return decision.list_open_tasks(state, ways=ways)
+                    methods = read_past_signing_options(session, state, end_of_day(self.day))
+                return decision.list_open_tasks(state, methods=methods)
         return ()
 
     def get_case(self, chain: str) -> StoredCase:

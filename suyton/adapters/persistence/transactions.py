@@ -185,7 +185,7 @@ def take_advisory_lock(connection: Connection, lock: int) -> None:
 class Transactions:
     def __init__(self, engine: Engine) -> None:
         self.engine = engine
-        self._moment: ContextVar[_ReadSnapshot | None] = ContextVar("moment", default=None)
+        self._snapshot: ContextVar[_ReadSnapshot | None] = ContextVar("moment", default=None)
         self._writer = engine.execution_options(suyton_writes=True)
         if engine.dialect.name == "sqlite":
             self._reader = engine.execution_options(suyton_writes=False)
@@ -237,7 +237,7 @@ class Transactions:
             return connection.execute(statement, values).all()
 
     def _find_shared_snapshot(self) -> "_ReadSnapshot | None":
-        snapshot = self._moment.get()
+        snapshot = self._snapshot.get()
         return None if snapshot is None or snapshot.is_over else snapshot
 
     def _create_read_session(self) -> Session:
@@ -257,26 +257,26 @@ class Transactions:
             yield lambda: None
             return
         snapshot = _ReadSnapshot(self._create_read_session())
-        before = self._moment.set(snapshot)
+        before = self._snapshot.set(snapshot)
         try:
             yield snapshot.end
         finally:
-            self._moment.reset(before)
+            self._snapshot.reset(before)
             snapshot.end()
 
     @contextmanager
     def bypass_unstarted_snapshot(self) -> Iterator[None]:
         """Run the block outside the shared read snapshot if that has not begun, so no connection stays held."""
         snapshot = self._find_shared_snapshot()
-        before = self._moment.set(snapshot if snapshot and snapshot.session.in_transaction() else None)
+        before = self._snapshot.set(snapshot if snapshot and snapshot.session.in_transaction() else None)
         try:
             yield
         finally:
-            self._moment.reset(before)
+            self._snapshot.reset(before)
 
     @contextmanager
     def open_write_session(self) -> Iterator[Session]:
-        if snapshot := self._moment.get():
+        if snapshot := self._snapshot.get():
             # End the snapshot: it would miss this write, and nobody may hold two connections.
             snapshot.session.rollback()
         with (

@@ -7,8 +7,8 @@ A stored date can be in doubt too. Excel with American settings stores a typed 0
 from collections.abc import Iterable, Mapping, Sequence
 
 from suyton.adapters.spreadsheets.cells import Cell, DateStyle
-from suyton.adapters.spreadsheets.list_format import DAY_FIRST, DAY_ORDER, EACH_DATE, MONTH_FIRST, Question
 from suyton.adapters.spreadsheets.mapping import Answers
+from suyton.adapters.spreadsheets.spreadsheet_format import DAY_FIRST, DAY_ORDER, EACH_DATE, MONTH_FIRST, Question
 from suyton.domain.text.written_dates import (
     DayOrder,
     append_day_order,
@@ -57,7 +57,7 @@ class DateColumn:
         answers_single_dates = any(one.endswith(DayOrder.MIXED) for texts in answers.values() for one in texts)
         answer = answers.get(DAY_ORDER, {}).get(text) or (EACH_DATE if answers_single_dates else "")
         first, second = split_day_and_month(shown) or (0, 0)
-        return Question.about_list(DAY_ORDER, text, answer, first=str(first), second=str(second))
+        return Question.about_layout(DAY_ORDER, text, answer, first=str(first), second=str(second))
 
     def depends_on_order(self, cell: Cell) -> bool:
         return cell.date_style in self._is_swapped and has_two_meanings(cell.text.strip())

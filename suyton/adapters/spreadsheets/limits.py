@@ -22,9 +22,9 @@ class ReadLimits:
 
 
 LIMITS = ReadLimits()
-LONG_LIST_LIMITS = ReadLimits(30 * MB, 192 * MB, 110_000, 1_500_000, 30_000_000, 90, 2048)
+LONG_SPREADSHEET_LIMITS = ReadLimits(30 * MB, 192 * MB, 110_000, 1_500_000, 30_000_000, 90, 2048)
 """For a province's earlier awards: 100,000 rows, with their headings and group rows."""
 
 
 def get_read_limits(is_long: bool) -> ReadLimits:
-    return LONG_LIST_LIMITS if is_long else LIMITS
+    return LONG_SPREADSHEET_LIMITS if is_long else LIMITS

@@ -12,8 +12,8 @@ from openpyxl.utils import get_column_letter
 from openpyxl.worksheet.datavalidation import DataValidation
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.list_format import Column
 from suyton.adapters.spreadsheets.sheet_writing import write_row_values
+from suyton.adapters.spreadsheets.spreadsheet_format import Column
 
 NAMES, HEAD, FIRST = 2, 3, 4
 """Row numbers: the hidden column ids, the headings, and the first data row."""

@@ -36,7 +36,7 @@ class TableMapping:
 
 
 @dataclass(frozen=True)
-class ListMapping:
+class SpreadsheetMapping:
     """The user's choice of tables, columns and rows for an imported spreadsheet, and their answers about values."""
 
     tables: tuple[TableMapping, ...] = ()

@@ -19,7 +19,7 @@ from suyton.adapters.spreadsheets.cells import Cell, DateStyle, FileUnusable, Ro
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 from suyton.adapters.spreadsheets.limits import get_read_limits
 
-GUESS_ENCODING, LONG_LIST = "--guess-encoding", "--long-list"
+GUESS_ENCODING, LONG_SPREADSHEET = "--guess-encoding", "--long-list"
 _HIDDEN_PARTS = "hidden_rows", "hidden_columns"
 _CELLS_PER_LINE = 5_000
 """Parsing one line holds the interpreter lock, and so stops the service's event loop."""
@@ -29,7 +29,9 @@ def main() -> None:
     options = apply_resource_limits()
     gc.disable()  # the process is short-lived, and its memory is limited
     data = sys.stdin.buffer.read()
-    sys.stdout.buffer.write(read_worksheets_to_compressed_json(data, GUESS_ENCODING in options, LONG_LIST in options))
+    sys.stdout.buffer.write(
+        read_worksheets_to_compressed_json(data, GUESS_ENCODING in options, LONG_SPREADSHEET in options)
+    )
 
 
 def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool, is_long: bool = False) -> bytes:

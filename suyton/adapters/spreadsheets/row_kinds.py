@@ -90,9 +90,9 @@ class OpenGroups:
         self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
         self._note = ()
 
-    def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_list: bool = False) -> None:
+    def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
         """Add what the sheet's name or a row above the headings says."""
-        if begins_list and self._main_fields & values.keys() & self.values.keys():
+        if begins_table and self._main_fields & values.keys() & self.values.keys():
             self._earlier_titles = {
                 name: text for name, text in self._earlier_titles.items() if name in self._main_fields
             }

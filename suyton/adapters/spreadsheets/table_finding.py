@@ -344,7 +344,7 @@ class _TableFinder:
         else:
             texts = [cell.text for cell in row.values()]
             values = extract_field_values_from_titles(texts, self._headings)
-            self._groups.add_title(values, texts, begins_list=bool(group and group.is_title))
+            self._groups.add_title(values, texts, begins_table=bool(group and group.is_title))
         return SheetRow(number, row, "title", self._groups.values)
 
     def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:

@@ -9,8 +9,8 @@ from typing import BinaryIO
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.limits import LIMITS, LONG_LIST_LIMITS, MB, get_read_limits
-from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_LIST, parse_worksheets_from_output
+from suyton.adapters.spreadsheets.limits import LIMITS, LONG_SPREADSHEET_LIMITS, MB, get_read_limits
+from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_SPREADSHEET, parse_worksheets_from_output
 from suyton.domain.errors import FileTooHard
 
 __all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_encoded_worksheets", "read_worksheets"]
@@ -20,10 +20,10 @@ _CACHED_FILES = 16
 _READ_PROCESS = "suyton.adapters.spreadsheets.read_process"
 
 _sandbox = SandboxedProcess(cpu_seconds=LIMITS.cpu_seconds, memory_mb=LIMITS.memory_mb)
-_long_list_sandbox = SandboxedProcess(
-    seconds=4 * LONG_LIST_LIMITS.cpu_seconds,
-    cpu_seconds=LONG_LIST_LIMITS.cpu_seconds,
-    memory_mb=LONG_LIST_LIMITS.memory_mb,
+_long_spreadsheet_sandbox = SandboxedProcess(
+    seconds=4 * LONG_SPREADSHEET_LIMITS.cpu_seconds,
+    cpu_seconds=LONG_SPREADSHEET_LIMITS.cpu_seconds,
+    memory_mb=LONG_SPREADSHEET_LIMITS.memory_mb,
 )
 
 
@@ -51,7 +51,7 @@ def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, i
     data = content.read(limits.file_bytes + 1)
     if len(data) > limits.file_bytes:
         raise FileUnusable("too_large", most=f"{limits.file_bytes // MB} MB")
-    read = _read_long_list_in_sandbox if is_long else _read_in_sandbox
+    read = _read_long_spreadsheet_in_sandbox if is_long else _read_in_sandbox
     try:
         return read(data, guess_encoding)
     except FileTooHard:
@@ -67,6 +67,6 @@ def _read_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
 
 
 @lru_cache(1)
-def _read_long_list_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
+def _read_long_spreadsheet_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
     options = [GUESS_ENCODING] if guess_encoding else []
-    return _long_list_sandbox.run_module(_READ_PROCESS, LONG_LIST, *options, given=data)
+    return _long_spreadsheet_sandbox.run_module(_READ_PROCESS, LONG_SPREADSHEET, *options, given=data)

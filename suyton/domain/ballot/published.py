@@ -34,7 +34,7 @@ from suyton.domain.rules.rulebook import BallotRule
 
 
 @dataclass(frozen=True)
-class PublishedPaper:
+class PublishedBallotPaper:
     """A decrypted paper. It names its voter in an open ballot, never in a secret one."""
 
     choices: Mapping[str, Choice]
@@ -61,7 +61,7 @@ class PublishedCount:
 
     ballot: Ballot
     sealed: tuple[str, ...]
-    papers: tuple[PublishedPaper, ...]
+    papers: tuple[PublishedBallotPaper, ...]
     opinions: tuple[Choices, ...]
     ranking: tuple[tuple[str, ...], ...]
     tally: Tally
@@ -74,7 +74,7 @@ class PublishedCount:
 def build_published_count(
     ballot: Ballot,
     paper_hashes: tuple[str, ...],
-    papers: tuple[PublishedPaper, ...],
+    papers: tuple[PublishedBallotPaper, ...],
     opinions: tuple[Choices, ...],
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
@@ -299,7 +299,7 @@ def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
     yield CountFinding("cut", _is_split_by_candidate_correct(published))
 
 
-def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
+def _list_paper_recusals(ballot: Ballot, paper: PublishedBallotPaper) -> frozenset[str]:
     """Return the nominations from which a paper's voter is recused; none for a secret paper."""
     return list_recused_nominations(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 

@@ -176,7 +176,7 @@ def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Ite
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
-def verify_scans_have_one_meaning(answers: Iterable[Entry]) -> Iterator[Violation]:
+def find_scans_used_for_two_answers(answers: Iterable[Entry]) -> Iterator[Violation]:
     """Report a scan that is attached to the answers of two different agencies, or to two opposite answers.
 
     ``answers`` are audit entries, oldest first.

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from suyton.domain.authority import Role
 from suyton.domain.decision import requests
 from suyton.domain.decision.decision import Decision
-from suyton.domain.notices import Cause, Notice, Notices
+from suyton.domain.notices import Notice, Notices, NoticeTrigger
 
 
 class DecisionNotices(Notices[Decision]):
@@ -16,8 +16,8 @@ class DecisionNotices(Notices[Decision]):
         if not self.case.is_closed:
             yield self._build_for_signer("decision_overdue")
 
-    def list_since(self, before: Decision, cause: Cause) -> Iterator[Notice]:
-        match cause:
+    def list_since(self, before: Decision, trigger: NoticeTrigger) -> Iterator[Notice]:
+        match trigger:
             case requests.Draft():
                 yield self._build_for_signer("decision_to_sign")
             case requests.Reassign():
@@ -28,7 +28,7 @@ class DecisionNotices(Notices[Decision]):
                 yield from self._build_for_struck_name(nomination_id)
             case requests.Sign():
                 yield self._build("decision_to_issue", Role.RECORDS_CLERK, self.case.province_id)
-        yield from super().list_since(before, cause)
+        yield from super().list_since(before, trigger)
 
     def _build_for_struck_name(self, nomination_id: str) -> Iterator[Notice]:
         """Build notices for the standing body and the unit that the signer struck a name out, and why."""

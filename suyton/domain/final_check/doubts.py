@@ -81,11 +81,13 @@ def list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[
     """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
     summary = "-".join(re.findall(r"[a-z0-9]+", fold_for_search(case.summary))) if not case.achievement_id else ""
     for one in record.honours:
-        is_told_again = one.kind is CommendationKind.SUDDEN and one.achievement_id and one.achievement_id in summary
+        is_described_again = (
+            one.kind is CommendationKind.SUDDEN and one.achievement_id and one.achievement_id in summary
+        )
         if (
             not one.cancelled
             and one.year == case.year
-            and (is_told_again or _is_reworded(case.achievement_id, one.achievement_id))
+            and (is_described_again or _is_reworded(case.achievement_id, one.achievement_id))
         ):
             yield one.achievement_name or one.achievement_id
     for other in cases:

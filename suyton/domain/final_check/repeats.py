@@ -78,11 +78,11 @@ def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> I
     for other in nominee_cases:
         if other.id != case.id:
             shared = own.intersection(list_claim_keys(other, [""]))
-            rivalries = (what for what, _ in sorted(shared) if is_rival(case, what, other.period))
+            rivalries = (what for what, _ in sorted(shared) if claims_the_same(case, what, other.period))
             yield from (Repeat(what, Progress.PROPOSED, other.id, period=other.period) for what in rivalries)
 
 
-def is_rival(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
+def claims_the_same(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
     """Return whether a case of this period, which has the same claim key, needs the same thing."""
     return not map_reservations(case)[what].is_separate_from(period)
 

@@ -41,7 +41,7 @@ HOLDING_STAGES = {
 
 
 @dataclass(frozen=True)
-class PlaceClaim:
+class AllowanceClaim:
     """The fields of a nomination that decide which places it holds."""
 
     id: str
@@ -65,7 +65,7 @@ class PlaceClaim:
     returned_from: NominationStage | None
 
     @classmethod
-    def from_nomination(cls, case: Nomination) -> "PlaceClaim":
+    def from_nomination(cls, case: Nomination) -> "AllowanceClaim":
         return cls(**{name: getattr(case, name) for name in cls.__dataclass_fields__})
 
     @property
@@ -96,7 +96,7 @@ class Pool:
     round_id: str = ""
     sitting_id: str = ""
 
-    def includes(self, claim: PlaceClaim) -> bool:
+    def includes(self, claim: AllowanceClaim) -> bool:
         """Return whether the case is in the pool's scope, for whichever award."""
         names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
         return all(getattr(self, name) in {"", 0, getattr(claim, name)} for name in names)
@@ -106,13 +106,13 @@ class Pool:
         """True if awards that were decided outside this service count. Their movement, round or sitting is unknown."""
         return bool(self.year)
 
-    def is_held_by(self, claim: PlaceClaim) -> bool:
+    def is_held_by(self, claim: AllowanceClaim) -> bool:
         rule = self.allowance
         is_counted = claim.award_id == rule.award_id and rule.counts(claim.kind, claim.subject_kind, claim.ground_id)
         return is_counted and self.includes(claim) and claim.has_reached(rule.milestone)
 
 
-def find_pool(allowance: Allowance, claim: PlaceClaim) -> Pool | None:
+def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
     """Return the pool in which the case needs a place, or None if the allowance does not apply to it."""
     if not allowance.counts(claim.kind, claim.subject_kind, claim.ground_id):
         return None
@@ -128,7 +128,7 @@ def find_pool(allowance: Allowance, claim: PlaceClaim) -> Pool | None:
 
 def count_award_nominees(
     allowance: Allowance,
-    claims: Collection[PlaceClaim],
+    claims: Collection[AllowanceClaim],
     holder_ids: Collection[str] = (),
     person_ids: Mapping[str, str] | None = None,
     *,
@@ -216,7 +216,7 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
     after = step.state
-    was, now = PlaceClaim.from_nomination(before) if before else None, PlaceClaim.from_nomination(after)
+    was, now = AllowanceClaim.from_nomination(before) if before else None, AllowanceClaim.from_nomination(after)
     was_cleared = before is not None and before.stage in DECIDED_STAGES
     loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
     checks_all = step.entry.tag in _APPRAISAL_TAGS or (

@@ -21,7 +21,7 @@ _RETURN_TAGS = list_audit_tags(NominationAct.RETURN, NominationAct.REFUSE)
 
 
 @dataclass(frozen=True)
-class Mending:
+class DossierReturn:
     """The last return of a dossier, and the unit's answer if it has sent one."""
 
     returned: SealedEntry
@@ -42,7 +42,7 @@ class DossierVersions:
     current: tuple[DocumentReference, ...]
     replaced: tuple[DocumentReference, ...]
     """Newest first."""
-    mending: Mending | None
+    last_return: DossierReturn | None
     sent_by_unit: tuple[DocumentReference, ...]
     """The current papers without those that the bloc or an office added."""
 
@@ -53,23 +53,27 @@ def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> D
     sent: set[PaperId] = set()
     latest: set[PaperId] = set()
     added_by_others: set[PaperId] = set()
-    mending = None
+    last_return = None
     for sealed in (one for one in entries if not links.get_link(one).undone_by):
         entry = sealed.entry
         if entry.tag in _RETURN_TAGS:
-            mending = Mending(sealed)
+            last_return = DossierReturn(sealed)
         elif entry.tag in _PROPOSAL_TAGS or entry.tag in _RESUBMISSION_TAGS:
             # Version 1.1 attached the bloc's papers to the unit's resubmission too.
             given = {_identify(one) for one in entry.attachments} - added_by_others
             before, latest = latest, _replace_papers(latest, sent, given)
             sent |= latest
             new = tuple(one for one in entry.attachments if _identify(one) in latest - before)
-            mending = Mending(mending.returned, sealed, new) if mending and entry.tag in _RESUBMISSION_TAGS else None
+            last_return = (
+                DossierReturn(last_return.returned, sealed, new)
+                if last_return and entry.tag in _RESUBMISSION_TAGS
+                else None
+            )
         else:
             added_by_others |= {_identify(one) for one in entry.attachments} - sent
     replaced = tuple(one for one in reversed(case.dossier) if _identify(one) in sent - latest)
     own = tuple(one for one in case.dossier if _identify(one) in latest)
-    return DossierVersions(tuple(one for one in case.dossier if one not in replaced), replaced, mending, own)
+    return DossierVersions(tuple(one for one in case.dossier if one not in replaced), replaced, last_return, own)
 
 
 def _replace_papers(latest: set[PaperId], sent: set[PaperId], attached: set[PaperId]) -> set[PaperId]:

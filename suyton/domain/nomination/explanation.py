@@ -63,7 +63,7 @@ ROUTE_COMPLETED_STAGES = frozenset(
 """Stages that a case reaches only after its whole route."""
 
 
-class StationStanding(StrEnum):
+class StationStatus(StrEnum):
     """The status of one station on a case's route."""
 
     DONE = "done"
@@ -78,7 +78,7 @@ class Stop:
     """One station of the route, and the rules by which it decides."""
 
     station: Station
-    standing: StationStanding
+    standing: StationStatus
     rules: tuple[ExplanationLine, ...]
 
 
@@ -219,13 +219,13 @@ def _count_stations_passed(nomination: Nomination, last_station_stage: Nominatio
     return next((at for at, one in enumerate(nomination.route) if one in stations), 0)
 
 
-def _get_station_status(nomination: Nomination, index: int, passed_count: int) -> StationStanding:
+def _get_station_status(nomination: Nomination, index: int, passed_count: int) -> StationStatus:
     if index < passed_count:
-        return StationStanding.DONE
+        return StationStatus.DONE
     if nomination.is_closed:
-        return StationStanding.ENDED_HERE if index == passed_count else StationStanding.NOT_REACHED
+        return StationStatus.ENDED_HERE if index == passed_count else StationStatus.NOT_REACHED
     is_here = index == passed_count and nomination.stage is not NominationStage.NEW
-    return StationStanding.HERE if is_here else StationStanding.TO_COME
+    return StationStatus.HERE if is_here else StationStatus.TO_COME
 
 
 def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
@@ -300,7 +300,7 @@ def _explain_next_step(
     if nomination.is_closed:
         return ()
     for stop in route:
-        if stop.standing is StationStanding.TO_COME:
+        if stop.standing is StationStatus.TO_COME:
             return (build_explanation_line("next_station", station=stop.station.value),)
     return (build_explanation_line("last_station"),)
 
@@ -464,7 +464,7 @@ def preview_route_and_eligibility(
         pack_sha256=rulebook.pack_sha256,
         chosen_because=rulebook.chosen_because,
         route=tuple(
-            Stop(station, StationStanding.TO_COME, explain_station_rules(station, award, rulebook))
+            Stop(station, StationStatus.TO_COME, explain_station_rules(station, award, rulebook))
             for station in award.route(claim.kind, within=within)
         ),
         papers=award.papers(claim.kind, claim.ground_id),

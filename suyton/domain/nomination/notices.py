@@ -9,7 +9,7 @@ from suyton.domain.nomination.nomination import Nomination, build_role_scopes, h
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
 from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices
+from suyton.domain.notices import NO_FACTS, Notice, Notices, NoticeTrigger
 from suyton.domain.procedure import drop_empty_values
 
 
@@ -41,15 +41,15 @@ class NominationNotices(Notices[Nomination]):
         office = self._build("agency_silent", Role.STANDING_OFFICER, self.case.standing_body_id)
         return office, self._build_escalation("agency_silent")
 
-    def list_since(self, before: Nomination, cause: Cause) -> Iterator[Notice]:
-        match cause:
+    def list_since(self, before: Nomination, trigger: NoticeTrigger) -> Iterator[Notice]:
+        match trigger:
             case ListAct():
-                yield from self._build_for_list_act(cause)
+                yield from self._build_for_list_act(trigger)
             case TakeBack() if before.last_act and (role := find_role_notified_of_last_act(before)) is not None:
                 agency = [one.agency_id for one in before.consultations][-1:]
                 scope_id = build_role_scopes(before, *agency)[role]
                 yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
-        yield from super().list_since(before, cause)
+        yield from super().list_since(before, trigger)
         yield from self.list_outcome()
 
     def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:

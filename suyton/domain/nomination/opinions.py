@@ -87,14 +87,14 @@ def advance_opinions(
     """Keep the required consultations in step with an act that enters the station, stays at it or leaves it."""
     case = change.state
     if case.stage is _STATION:
-        entered = case if stage_before is _STATION else _enter_station(case, rulebook.award(case.award_id))
+        entered = case if stage_before is _STATION else _begin_opinions(case, rulebook.award(case.award_id))
         return replace(change, state=entered if entered.is_held else _ask_next_bodies(entered, at, rulebook))
     if stage_before is _STATION and case.stage is not NominationStage.AWAITING_DECISION:
-        return replace(change, state=_abandon_station(case, at))
+        return replace(change, state=_abandon_opinions(case, at))
     return change
 
 
-def _enter_station(case: Nomination, rule: AwardRule) -> Nomination:
+def _begin_opinions(case: Nomination, rule: AwardRule) -> Nomination:
     """Start afresh: opinions from an earlier visit were given on a dossier that may have changed."""
     case = replace(case, consultations=tuple(replace(one, is_required=False) for one in case.consultations))
     if not rule.publication_after_council:
@@ -113,7 +113,7 @@ def _ask_next_bodies(case: Nomination, at: datetime, rulebook: Rulebook) -> Nomi
     return replace(case, consultations=(*case.consultations, *opened))
 
 
-def _abandon_station(case: Nomination, at: datetime) -> Nomination:
+def _abandon_opinions(case: Nomination, at: datetime) -> Nomination:
     awaited, publication = list_awaited_opinions(case), case.publication
     consultations = tuple(
         replace(one, answer=AgencyAnswer.LAPSED, answered_at=at) if one in awaited else one

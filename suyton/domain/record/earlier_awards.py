@@ -21,7 +21,7 @@ BODY_MARK = " – "
 """Joins an award and the body that gave it, as in “Bằng khen – Bộ Y tế”."""
 
 
-class Giver(Enum):
+class AwardingBody(Enum):
     UNNAMED = auto()
     """No body is named, or only a People's Committee without its level."""
     THIS_PROVINCE = auto()
@@ -36,15 +36,15 @@ _FAMILIES = {
     "medal": "kỷ niệm chương",
     "fighter": "chiến sĩ thi đua",
 }
-_AWARDS_BY_GIVER = {
-    ("certificate", Giver.THIS_PROVINCE): "provincial_certificate_of_merit",
-    ("certificate", Giver.GOVERNMENT): "prime_minister_certificate_of_merit",
-    ("flag", Giver.THIS_PROVINCE): "provincial_emulation_flag",
-    ("flag", Giver.GOVERNMENT): "government_emulation_flag",
-    ("medal", Giver.THIS_PROVINCE): "commemorative_medal",
-    ("fighter", Giver.THIS_PROVINCE): "provincial_emulation_fighter",
-    ("fighter", Giver.GOVERNMENT): "national_emulation_fighter",
-    ("fighter", Giver.GRASSROOTS): "grassroots_emulation_fighter",
+_AWARDS_BY_BODY = {
+    ("certificate", AwardingBody.THIS_PROVINCE): "provincial_certificate_of_merit",
+    ("certificate", AwardingBody.GOVERNMENT): "prime_minister_certificate_of_merit",
+    ("flag", AwardingBody.THIS_PROVINCE): "provincial_emulation_flag",
+    ("flag", AwardingBody.GOVERNMENT): "government_emulation_flag",
+    ("medal", AwardingBody.THIS_PROVINCE): "commemorative_medal",
+    ("fighter", AwardingBody.THIS_PROVINCE): "provincial_emulation_fighter",
+    ("fighter", AwardingBody.GOVERNMENT): "national_emulation_fighter",
+    ("fighter", AwardingBody.GRASSROOTS): "grassroots_emulation_fighter",
 }
 _BEFORE_BODY = r"((của|do|cấp|phó|chủ tịch|kt|tm)\b ?)*"
 _AFTER_BODY = r"(cho|về|vì|đã|có (thành|nhiều)|đối với|trong|nhân dịp|đột xuất|chuyên đề|phong trào|công trạng|tặng|ký|ban hành|\d+)\b.*"
@@ -89,7 +89,7 @@ def is_body_name(text: str) -> bool:
     return bool(match_start(_BODY, normalize_award_phrase(text)))
 
 
-def depends_on_giver(award: str) -> bool:
+def depends_on_body(award: str) -> bool:
     return bool(find_key_by_start(_FAMILIES, normalize_award_phrase(award)))
 
 
@@ -103,9 +103,9 @@ def find_award_name(text: str) -> str:
     start = next((at for at in starts if match_start(ANY_AWARD, normalize_award_phrase(text[at:]))), 0)
     name, *rest = re.split(r"[”\"]", text[start:], maxsplit=1) if text[:start].endswith(("“", '"')) else [text[start:]]
     if rest and (match_start("của|do|cấp", normalize_award_phrase(rest[0])) or _is_body_or_unit(trim(rest[0]))):
-        name += rest[0] if depends_on_giver(name) else ""
+        name += rest[0] if depends_on_body(name) else ""
     body = _find_body_before_award(text[:start])
-    return trim(name) + (BODY_MARK + body if body and depends_on_giver(name) else "")
+    return trim(name) + (BODY_MARK + body if body and depends_on_body(name) else "")
 
 
 def _is_body_or_unit(text: str) -> bool:
@@ -113,12 +113,20 @@ def _is_body_or_unit(text: str) -> bool:
 
 
 def _find_body_before_award(text: str) -> str:
-    giver = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
-    if giver and giver[1] and giver[2][0].isupper():
-        is_verb = match_start("đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(giver[2]))
+    awarding_body = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
+    if awarding_body and awarding_body[1] and awarding_body[2][0].isupper():
+        is_verb = match_start(
+            "đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(awarding_body[2])
+        )
         if not is_verb:
-            return giver[2]
-    return giver[2] if giver and is_body_name(giver[2]) else trim(text) if is_body_name(text) else ""
+            return awarding_body[2]
+    return (
+        awarding_body[2]
+        if awarding_body and is_body_name(awarding_body[2])
+        else trim(text)
+        if is_body_name(text)
+        else ""
+    )
 
 
 def strip_lead_in(text: str) -> str:
@@ -132,7 +140,7 @@ def count_awards(text: str) -> int:
     return len(find_all(ANY_AWARD, normalize_award_phrase(text)))
 
 
-def _find_giver_words(words: str) -> str:
+def _find_body_words(words: str) -> str:
     """Reduce a normalized phrase to its body, which may also follow the purpose: “đột xuất của Bộ Y tế”."""
     words = strip_start(_BEFORE_BODY, words)
     if not (ends := find_all(_AFTER_BODY, words)):
@@ -140,9 +148,9 @@ def _find_giver_words(words: str) -> str:
     if ends[0].start():
         return words[: ends[0].start()].strip()
     if later := find_all("của|do|cấp (?=bộ|huyện|trung ương)", words):
-        return _find_giver_words(words[later[-1].end() :].strip())
+        return _find_body_words(words[later[-1].end() :].strip())
     rest = strip_start("đột xuất|chuyên đề|công trạng", words)
-    return _find_giver_words(rest) if rest != words and _is_body_or_unit(rest) else ""
+    return _find_body_words(rest) if rest != words and _is_body_or_unit(rest) else ""
 
 
 class AwardReader:
@@ -154,16 +162,19 @@ class AwardReader:
         self._own = rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{own})( cũ)?"
         self._award_ids = award_ids
 
-    def classify_giver(self, body: str) -> Giver:
+    def classify_body(self, body: str) -> AwardingBody:
         """Classify the words after an award's name, a deciding body, or the symbol in a decision's number."""
-        words = _find_giver_words(normalize_award_phrase(body))
+        words = _find_body_words(normalize_award_phrase(body))
         patterns = {
-            Giver.UNNAMED: r"(ủy ban nhân dân|ub)?( (chủ tịch|kt|hc|thi đua khen thưởng))?",
-            Giver.THIS_PROVINCE: self._own,
-            Giver.GOVERNMENT: r"thủ tướng( chính phủ)?|chính phủ|toàn quốc",
-            Giver.GRASSROOTS: r"cơ sở",
+            AwardingBody.UNNAMED: r"(ủy ban nhân dân|ub)?( (chủ tịch|kt|hc|thi đua khen thưởng))?",
+            AwardingBody.THIS_PROVINCE: self._own,
+            AwardingBody.GOVERNMENT: r"thủ tướng( chính phủ)?|chính phủ|toàn quốc",
+            AwardingBody.GRASSROOTS: r"cơ sở",
         }
-        return next((giver for giver, pattern in patterns.items() if match_whole(pattern, words)), Giver.OTHER)
+        return next(
+            (awarding_body for awarding_body, pattern in patterns.items() if match_whole(pattern, words)),
+            AwardingBody.OTHER,
+        )
 
     def read(self, text: str) -> Reading:
         """Read an award's id, or its name if the rules do not have it. Each body follows after `BODY_MARK`."""
@@ -174,7 +185,7 @@ class AwardReader:
             return Guessed(text) if is_title else NotUnderstood()
         if family := find_key_by_start(_FAMILIES, words):
             bodies.insert(0, strip_start(_FAMILIES[family], words))
-            reading = self._read_by_giver(family, bodies)
+            reading = self._read_by_body(family, bodies)
             if isinstance(reading, NotUnderstood) and self._is_plainly_of_another(bodies):
                 return Guessed(text)
             has_motto = family == "medal" and match_start("vì", bodies[0])  # “Vì sức khỏe nhân dân” is a ministry's
@@ -193,14 +204,20 @@ class AwardReader:
         return Guessed(reading.value) if lacks_accents and isinstance(reading, Read) else reading
 
     def _is_plainly_of_another(self, bodies: list[str]) -> bool:
-        is_known = any(match_start(_PLAINLY_OTHER, _find_giver_words(normalize_award_phrase(one))) for one in bodies)
-        return is_known and set(map(self.classify_giver, bodies)) <= {Giver.OTHER, Giver.UNNAMED}
+        is_known = any(match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(one))) for one in bodies)
+        return is_known and set(map(self.classify_body, bodies)) <= {AwardingBody.OTHER, AwardingBody.UNNAMED}
 
-    def _read_by_giver(self, family: str, bodies: list[str]) -> Reading:
-        named = [giver for giver in map(self.classify_giver, bodies) if giver is not Giver.UNNAMED]
-        if family == "fighter" and self.classify_giver(bodies[0]) in {Giver.GRASSROOTS, Giver.GOVERNMENT}:
+    def _read_by_body(self, family: str, bodies: list[str]) -> Reading:
+        named = [
+            awarding_body
+            for awarding_body in map(self.classify_body, bodies)
+            if awarding_body is not AwardingBody.UNNAMED
+        ]
+        if family == "fighter" and self.classify_body(bodies[0]) in {AwardingBody.GRASSROOTS, AwardingBody.GOVERNMENT}:
             named = named[:1]  # these titles are the same whoever gives them
         if not named:
-            return NotUnderstood() if family == "fighter" else Guessed(_AWARDS_BY_GIVER[family, Giver.THIS_PROVINCE])
-        award_id = _AWARDS_BY_GIVER.get((family, named[0])) if len(set(named)) == 1 else None
+            return (
+                NotUnderstood() if family == "fighter" else Guessed(_AWARDS_BY_BODY[family, AwardingBody.THIS_PROVINCE])
+            )
+        award_id = _AWARDS_BY_BODY.get((family, named[0])) if len(set(named)) == 1 else None
         return Read(award_id) if award_id else NotUnderstood()

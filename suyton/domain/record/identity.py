@@ -347,7 +347,7 @@ def _compare_as_written(record: Subject, other: Subject, is_same_unit: bool) -> 
     )
     are_units = record.id == record.unit_id and other.id == other.unit_id
     is_enterprise = SubjectKind.ENTERPRISE in {record.kind, other.kind}
-    said = SubjectIdentity(
+    named = SubjectIdentity(
         other.unit_id,
         record.kind,
         record.name,
@@ -356,7 +356,7 @@ def _compare_as_written(record: Subject, other: Subject, is_same_unit: bool) -> 
         record.staff_number if record.unit_id == other.unit_id else "",
     )
     is_apart = record.id == other.id or are_units or (is_section and not is_same_unit)
-    if is_apart or _compare_with_record(said, other) is _Likeness.DIFFERENT:
+    if is_apart or _compare_with_record(named, other) is _Likeness.DIFFERENT:
         return Resemblance.NONE
     if (record.birth and other.birth) or (is_same_unit and may_be_same_name(record.workplace, other.workplace)):
         return Resemblance.DETAILS

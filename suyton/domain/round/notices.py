@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot.ballot import Tally, Turnout
 from suyton.domain.errors import DomainError
-from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices, describe_tie
+from suyton.domain.notices import NO_FACTS, Notice, Notices, NoticeTrigger, describe_tie
 from suyton.domain.request import Request
 from suyton.domain.round import requests, sheets
 from suyton.domain.round.bloc_round import BlocRound
@@ -35,8 +35,8 @@ class RoundNotices(Notices[BlocRound]):
     def list_reported(self) -> Iterator[Notice]:
         yield self._build_for_standing_body("round_reported")
 
-    def list_since(self, before: BlocRound, cause: Cause) -> Iterator[Notice]:
-        match cause:
+    def list_since(self, before: BlocRound, trigger: NoticeTrigger) -> Iterator[Notice]:
+        match trigger:
             case requests.LaunchYear():
                 yield from self._build_for_unregistered()
             case requests.OpenScoring():
@@ -53,14 +53,14 @@ class RoundNotices(Notices[BlocRound]):
                 yield from self._build_for_units("round_act_taken_back", facts)
             case Request() as request if not _is_correction(request, before):
                 yield from self._build_for_scoring_act(request)
-        yield from self._build_for_returned_dossiers(before, cause)
-        yield from super().list_since(before, cause)
+        yield from self._build_for_returned_dossiers(before, trigger)
+        yield from super().list_since(before, trigger)
         if before.stage is RoundStage.BALLOTING and self.case.stage is RoundStage.TIED:
             yield self._build_for_leader(*describe_tie(self.case.tally))
         if self.case.is_closed and not before.is_closed:
             yield from self.list_reported()
 
-    def _build_for_returned_dossiers(self, before: BlocRound, vote: Cause) -> Iterator[Notice]:
+    def _build_for_returned_dossiers(self, before: BlocRound, vote: NoticeTrigger) -> Iterator[Notice]:
         """Tell each unit whose returned dossier has missed the vote."""
         if not (
             isinstance(vote, requests.OpenBallot | requests.EnterPaperCount) and before.stage is RoundStage.ADOPTED

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterator, Mapping
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Turnout
 from suyton.domain.errors import DomainError
-from suyton.domain.notices import NO_FACTS, Cause, Notice, Notices, describe_tie
+from suyton.domain.notices import NO_FACTS, Notice, Notices, NoticeTrigger, describe_tie
 from suyton.domain.sitting import requests
 from suyton.domain.sitting.announcements import describe_sitting
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
@@ -27,9 +27,9 @@ class SittingNotices(Notices[Sitting]):
         office, ballot = self.case.standing_body_id, self.case.ballot_id
         yield self._build(refusal.code, Role.STANDING_OFFICER, office, refusal.facts, variant=ballot)
 
-    def list_since(self, before: Sitting, cause: Cause) -> Iterator[Notice]:
+    def list_since(self, before: Sitting, trigger: NoticeTrigger) -> Iterator[Notice]:
         revision = str(self.case.revision)  # a time may recur, so it does not make a notice new
-        match cause:
+        match trigger:
             case requests.Convene():
                 yield from self._build_for_members("sitting_convened")
             case requests.AddItems(nomination_ids=nomination_ids):
@@ -46,7 +46,7 @@ class SittingNotices(Notices[Sitting]):
                 yield from self._build_for_paper_count(before.paper_counts, self.case.paper_counts, entry)
             case requests.TakeBackSittingAct():
                 yield from self._build_act_undone(before)
-        yield from super().list_since(before, cause)
+        yield from super().list_since(before, trigger)
         if before.stage is SittingStage.VOTING and self.case.stage is SittingStage.TIED:
             code, facts = describe_tie(self.case.tally)
             yield from (self._build_for_member(code, seat.account_id, facts, revision) for seat in self.case.chairing)

@@ -22,10 +22,10 @@ from suyton.domain.rules.own import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import AwardCategory, Citation
-from suyton.domain.units.province_settings import Centre, OnCentre
+from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
 
 
-class OnOwnRules(OnCentre):
+class OnOwnRules(OnProvinceSettings):
     """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
 
     editions: Annotated[tuple[str, str], LookedUp] = field(default=("", ""), kw_only=True)
@@ -34,7 +34,7 @@ class OnOwnRules(OnCentre):
     @abstractmethod
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         change = self.apply_to_own_rules(case.rules)
         facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
         return Change(replace(case, rules=change.state), drop_empty_values(facts))

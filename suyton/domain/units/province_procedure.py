@@ -7,12 +7,12 @@ from suyton.domain.departures import UNDO, USUAL
 from suyton.domain.procedure import Procedure, define_transition
 
 
-class CentreStage(StrEnum):
+class ProvinceStage(StrEnum):
     NEW = "new"
     STANDING = "standing"
 
 
-class CentreAct(StrEnum):
+class ProvinceAct(StrEnum):
     FOUND = "found_province"
     SEAT = "seat_council"
     ENTER_OFFICE = "enter_office"
@@ -43,91 +43,91 @@ OFFICE_ENTERED = "administrator:office:entered"
 SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 
 # fmt: off
-PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
+PROCEDURE: Procedure[ProvinceAct, ProvinceStage] = Procedure(
     "province",
     (
         define_transition(
-            CentreAct.FOUND, at={CentreStage.NEW}, to=CentreStage.STANDING, by=_ADMINISTRATOR,
+            ProvinceAct.FOUND, at={ProvinceStage.NEW}, to=ProvinceStage.STANDING, by=_ADMINISTRATOR,
             tag=FOUNDED, departure=USUAL,
         ),
         define_transition(
-            CentreAct.SEAT, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.SEAT, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:council:seated", departure=USUAL,
         ),
         define_transition(
-            CentreAct.ENTER_OFFICE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.ENTER_OFFICE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag=OFFICE_ENTERED, departure=USUAL,
         ),
         define_transition(
-            CentreAct.USE_TEMPLATE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.USE_TEMPLATE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:template:used", departure=USUAL,
         ),
         define_transition(
-            CentreAct.DROP_TEMPLATE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.DROP_TEMPLATE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:template:dropped", departure=USUAL,
         ),
         define_transition(
-            CentreAct.CONTINUE_NUMBERS, at={CentreStage.STANDING}, by=NUMBERING_ROLES,
+            ProvinceAct.CONTINUE_NUMBERS, at={ProvinceStage.STANDING}, by=NUMBERING_ROLES,
             tag="province:numbers:continued", needs_reason=True, departure=USUAL,
         ),
         define_transition(
-            CentreAct.SHARE_REGISTER, at={CentreStage.STANDING}, by=NUMBERING_ROLES,
+            ProvinceAct.SHARE_REGISTER, at={ProvinceStage.STANDING}, by=NUMBERING_ROLES,
             tag="province:register:shared", departure=USUAL,
         ),
         define_transition(
-            CentreAct.CHOOSE_SIGNING, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.CHOOSE_SIGNING, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag=SIGNING_MODE_CHOSEN, departure=USUAL,
         ),
         define_transition(
-            CentreAct.SET_RULE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.SET_RULE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:rule:set", departure=USUAL,
         ),
         define_transition(
-            CentreAct.TAKE_BACK_RULE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.TAKE_BACK_RULE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:rule:taken_back", departure=UNDO,
         ),
         define_transition(
-            CentreAct.SET_AWARD, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.SET_AWARD, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:award:set", departure=USUAL,
         ),
         define_transition(
-            CentreAct.SET_ALLOWANCE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.SET_ALLOWANCE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:allowance:set", departure=USUAL,
         ),
         define_transition(
-            CentreAct.SET_DAY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.SET_DAY, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:day:set", departure=USUAL,
         ),
         define_transition(
-            CentreAct.TAKE_BACK_DAY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.TAKE_BACK_DAY, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:day:taken_back", departure=UNDO,
         ),
         define_transition(
-            CentreAct.DEMAND_KEYS, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.DEMAND_KEYS, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:keys:demanded", departure=USUAL,
         ),
         define_transition(
-            CentreAct.ENTER_AUTHORITY, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.ENTER_AUTHORITY, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:authority:entered", departure=USUAL,
         ),
         define_transition(
-            CentreAct.FETCH_REVOCATIONS, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.FETCH_REVOCATIONS, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:revocations:set", departure=USUAL,
         ),
         define_transition(
-            CentreAct.USE_PICTURE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.USE_PICTURE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:picture:used", departure=USUAL,
         ),
         define_transition(
-            CentreAct.DROP_FILE, at={CentreStage.STANDING}, by=_ADMINISTRATOR,
+            ProvinceAct.DROP_FILE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag="administrator:file:dropped", needs_reason=True, departure=USUAL,
         ),
         define_transition(
-            CentreAct.SHIFT_PRINT, at={CentreStage.STANDING}, by=NUMBERING_ROLES,
+            ProvinceAct.SHIFT_PRINT, at={ProvinceStage.STANDING}, by=NUMBERING_ROLES,
             tag="province:print:shifted", departure=USUAL,
         ),
         define_transition(
-            CentreAct.HAND_OVER, at={CentreStage.STANDING}, by=(Role.RECORDS_CLERK,),
+            ProvinceAct.HAND_OVER, at={ProvinceStage.STANDING}, by=(Role.RECORDS_CLERK,),
             tag="clerk:archive:received", departure=USUAL,
         ),
     ),

@@ -25,7 +25,7 @@ from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
 from suyton.domain.units.organisation import POSTS, Council, Province, Seat
-from suyton.domain.units.province_procedure import NUMBERING_ROLES, PROCEDURE, CentreStage
+from suyton.domain.units.province_procedure import NUMBERING_ROLES, PROCEDURE, ProvinceStage
 
 MAX_PRINT_SHIFT_MM = 50
 """The largest print offset. A printer that is off by more has the wrong sheet."""
@@ -61,12 +61,12 @@ class Handover:
 
 
 @dataclass(frozen=True)
-class Centre:
+class ProvinceSettings:
     """A province with its council, document settings and own rules."""
 
     province: Province
     council: Council
-    stage: CentreStage
+    stage: ProvinceStage
     stage_since: datetime
     revision: int = 0
     papers: OwnPapers | None = None
@@ -84,16 +84,16 @@ def build_role_scopes(province_id: str) -> Scopes:
     return dict.fromkeys(NUMBERING_ROLES, province_id)
 
 
-class OnCentre(Request[Centre]):
+class OnProvinceSettings(Request[ProvinceSettings]):
     """Base class of the acts on a province's settings, mostly done by an administrator."""
 
     procedure = PROCEDURE
 
-    def get_role_scopes(self, case: Centre) -> Scopes:
+    def get_role_scopes(self, case: ProvinceSettings) -> Scopes:
         return build_role_scopes(case.province.id)
 
 
-class FoundProvince(OnCentre):
+class FoundProvince(OnProvinceSettings):
     """Create the province, with the first invitation link of an empty database.
 
     The link's holder becomes its administrator, named `keeper_name`. There is only one province,
@@ -109,21 +109,21 @@ class FoundProvince(OnCentre):
                "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn",
                "keeper_name": "Đinh Quang Minh"}  # fmt: skip
 
-    def build_initial_state(self, at: datetime) -> Centre:
+    def build_initial_state(self, at: datetime) -> ProvinceSettings:
         id_ = slugify_name(self.name)
         province = Province(id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong")
         council = Council(province.council_id, self.council_name, id_, "", ())
-        return Centre(province, council, CentreStage.NEW, at)
+        return ProvinceSettings(province, council, ProvinceStage.NEW, at)
 
-    def build_first_administrator(self, case: Centre, at: datetime) -> Actor:
+    def build_first_administrator(self, case: ProvinceSettings, at: datetime) -> Actor:
         appointment = Appointment(Role.ADMINISTRATOR, case.province.id, at)
         return replace(self.actor, name=self.keeper_name, appointments=(appointment,))
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         return Change(case, {"new_name": self.name})
 
 
-class SeatCouncil(OnCentre):
+class SeatCouncil(OnProvinceSettings):
     """Set the council's posts, as in the decision that appoints its members."""
 
     founding_decision: str
@@ -136,7 +136,7 @@ class SeatCouncil(OnCentre):
                "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
     refusals = [errors.NotACouncilMember]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         members = {seat.account_id for seat in case.council.seats}
         if not {self.chair, *self.vice_chairs, *self.committee} <= members:
             raise errors.NotACouncilMember()
@@ -158,7 +158,7 @@ class SeatCouncil(OnCentre):
         return replace(seat, post=post, on_committee=id_ in self.committee)
 
 
-class EnterOffice(OwnOffice, OnCentre):
+class EnterOffice(OwnOffice, OnProvinceSettings):
     """Set the letterhead and footer of the province's documents."""
 
     endpoint = Endpoint("/office", "Change what is printed on documents")
@@ -167,7 +167,7 @@ class EnterOffice(OwnOffice, OnCentre):
                "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}  # fmt: skip
     refusals = [errors.SymbolFaulty, errors.PeriodReversed, errors.BasesMissing, errors.TemplateFailed]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         before = case.papers or OwnPapers()
         office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
         changed = office.find_changed_fields(before.office)
@@ -181,7 +181,7 @@ def format_letterhead_setting(value: object) -> str:
     return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in values) or "–"
 
 
-class UseTemplate(OnCentre):
+class UseTemplate(OnProvinceSettings):
     """Upload the province's own Word template for a kind of draft."""
 
     draft: DraftPaper
@@ -195,7 +195,7 @@ class UseTemplate(OnCentre):
     }
     refusals = [errors.TemplateFailed, errors.FileTooHard, errors.DossierIncomplete]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if self.template is None:
             raise errors.DossierIncomplete(missing="draft_template")
         before = case.papers or OwnPapers()
@@ -204,21 +204,21 @@ class UseTemplate(OnCentre):
         return Change(replace(case, papers=papers), {"draft": self.draft.value})
 
 
-class DropTemplate(OnCentre):
+class DropTemplate(OnProvinceSettings):
     """Go back to the built-in Word template for a kind of draft."""
 
     draft: DraftPaper
     endpoint = Endpoint("/templates/end", "Use the common Word template again")
     example = {"draft": "submission_letter"}
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         before = case.papers or OwnPapers()
         templates = {name: one for name, one in before.templates.items() if name != self.draft}
         papers = replace(before, templates=templates)
         return Change(replace(case, papers=papers), {"draft": self.draft.value})
 
 
-class ContinueNumbers(OnCentre):
+class ContinueNumbers(OnProvinceSettings):
     """Set the next number of a series, to continue this year's numbering from the paper register."""
 
     symbol: str
@@ -230,24 +230,24 @@ class ContinueNumbers(OnCentre):
     example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
     refusals = [errors.NumberTaken]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         return Change(case, {"next_number": format_decision_number(self.number or 1, self.symbol)})
 
 
-class ShareRegister(OnCentre):
+class ShareRegister(OnProvinceSettings):
     """Set whether decisions share their number series with other papers."""
 
     is_shared: bool
     endpoint = Endpoint("/register", "Say whether other documents share the register")
     example = {"is_shared": True}
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         papers = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
         facts = {"is_shared": "yes" if self.is_shared else "no"}
         return Change(replace(case, papers=papers), facts)
 
 
-class ChooseSigningMode(OnCentre):
+class ChooseSigningMode(OnProvinceSettings):
     """Set whether the province signs its decisions digitally, on paper, or both ways.
 
     A decision that is already signed can still be sealed, and a draft that may already be printed can still be entered.
@@ -257,13 +257,13 @@ class ChooseSigningMode(OnCentre):
     endpoint = Endpoint("/signing", "Choose how decisions are signed")
     example = {"signing_mode": "paper"}
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         before = case.papers or OwnPapers()
         papers = replace(before, signing=before.signing.with_mode(self.signing_mode, act.at))
         return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
 
 
-class DemandKeys(OnCentre):
+class DemandKeys(OnProvinceSettings):
     """Replace the set of roles that need a passkey besides the password to sign, issue or assign roles."""
 
     keyed_roles: tuple[str, ...] = ()
@@ -271,7 +271,7 @@ class DemandKeys(OnCentre):
     example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
     refusals = [errors.OfficeUnknown, errors.KeyFirst]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
         if unknown := set(self.keyed_roles) - set(roles):
             raise errors.OfficeUnknown(office=errors.ListFact(sorted(unknown)))
@@ -290,7 +290,7 @@ class AuthorityPart:
     valid_to: str = ""
 
 
-class EnterAuthority(OnCentre):
+class EnterAuthority(OnProvinceSettings):
     """Upload trusted certificate authorities, or their certificate revocation lists (CRLs).
 
     Signatures with an authority's certificates are accepted while its CRL is valid. A newer CRL
@@ -306,7 +306,7 @@ class EnterAuthority(OnCentre):
     def attached_files(self) -> tuple[DocumentReference, ...]:
         return tuple(dict.fromkeys((*super().attached_files, *(one.file for one in self.parts))))
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if self.file is None:
             raise errors.DossierIncomplete(missing="authority")
         before = case.papers or OwnPapers()
@@ -325,7 +325,7 @@ class EnterAuthority(OnCentre):
         return Change(replace(case, papers=replace(before, files=files)), drop_empty_values(facts))
 
 
-class FetchRevocations(OnCentre):
+class FetchRevocations(OnProvinceSettings):
     """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
     uploaded certificates and their lists.
 
@@ -336,13 +336,13 @@ class FetchRevocations(OnCentre):
     endpoint = Endpoint("/revocation-fetching", "Turn the fetching of revocation data on or off")
     example = {"is_fetching": True}
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
         facts = {"is_fetching": "yes" if self.is_fetching else "no"}
         return Change(replace(case, papers=papers), facts)
 
 
-class UsePicture(OnCentre):
+class UsePicture(OnProvinceSettings):
     """Upload the transparent PNG image shown in a person's signatures, or in the seal."""
 
     holder: str
@@ -352,7 +352,7 @@ class UsePicture(OnCentre):
     example = {"holder": "pho-chu-tich", "picture": example_file("signature_picture", "chu-ky.png", "image/png")}
     refusals = [errors.DossierIncomplete, errors.FileKindRefused, errors.PictureDamaged, errors.PictureTooLarge]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if self.picture is None:
             raise errors.DossierIncomplete(missing="signature_picture")
         if self.picture.media_type != "image/png":
@@ -363,7 +363,7 @@ class UsePicture(OnCentre):
         return Change(replace(case, papers=replace(before, files=files)), {"holder": self.holder})
 
 
-class DropFile(OnCentre):
+class DropFile(OnProvinceSettings):
     """Remove an uploaded certificate authority, revocation list or signature image."""
 
     place: str
@@ -371,7 +371,7 @@ class DropFile(OnCentre):
     endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
     example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         before = case.papers or OwnPapers()
         if self.place not in before.files:
             raise errors.Unknown(noun="document", id=self.place)
@@ -380,7 +380,7 @@ class DropFile(OnCentre):
         return Change(replace(case, papers=replace(before, files=other_files)), {"file": name})
 
 
-class ShiftPrint(OnCentre):
+class ShiftPrint(OnProvinceSettings):
     """Set the print offset, in millimetres, for an award's preprinted certificates.
 
     Without `award_id` it applies to every award that has no offset of its own.
@@ -394,7 +394,7 @@ class ShiftPrint(OnCentre):
                "award_id": "provincial_certificate_of_merit"}  # fmt: skip
     refusals = [errors.AwardUnknown, errors.PrintTooFar]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
             raise errors.PrintTooFar(most=MAX_PRINT_SHIFT_MM)
         if self.award_id:
@@ -406,7 +406,7 @@ class ShiftPrint(OnCentre):
         return Change(replace(case, papers=papers), drop_empty_values(facts))
 
 
-class HandOver(OnCentre):
+class HandOver(OnProvinceSettings):
     """Record that the historical archive has taken a year's permanently retained dossiers."""
 
     year: int
@@ -420,7 +420,7 @@ class HandOver(OnCentre):
     example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
     refusals = [errors.NothingToHandOver, errors.DayAhead]
 
-    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+    def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         codes = {one.partition(":")[2]: one for one in self.awaiting}
         if unknown := [one for one in self.not_taken if one not in codes]:
             raise errors.Unknown(noun="dossier", id=unknown[0])
@@ -447,7 +447,7 @@ def is_passkey_required(actor: Actor, provinces: Iterable[Province], at: datetim
     )
 
 
-REQUESTS: tuple[type[OnCentre], ...] = (
+REQUESTS: tuple[type[OnProvinceSettings], ...] = (
     SeatCouncil,
     EnterOffice,
     UseTemplate,

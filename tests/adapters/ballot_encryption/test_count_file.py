@@ -15,7 +15,7 @@ from suyton.adapters.ballot_encryption.count_file import (
     serialize_published_count,
 )
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.ballot.published import PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper
 from tests.support.counts import HEALTH, published
 
 COUNT = published()
@@ -35,13 +35,13 @@ def test_the_format_of_a_count_never_changes():
 
 
 def test_names_stay_with_the_papers_of_an_open_ballot():
-    paper = PublishedPaper({HEALTH: Choice.YES}, "u1", "Đơn vị 1")
+    paper = PublishedBallotPaper({HEALTH: Choice.YES}, "u1", "Đơn vị 1")
     held = replace(COUNT, papers=(paper,), opinions=({HEALTH: Choice.NO},))
     assert parse_count_text(serialize_published_count(held)) == held
 
 
 def test_the_order_in_which_a_paper_was_filled_in_is_not_stored():
-    turned = tuple(PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers)
+    turned = tuple(PublishedBallotPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers)
     assert serialize_published_count(replace(COUNT, papers=turned)) == serialize_published_count(COUNT)
 
 

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from suyton.adapters.ballot_encryption import paper
 from suyton.domain.ballot.ballot import Choice, Voter
-from suyton.domain.ballot.published import PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper
 from tests.adapters.persistence import samples
 
 BALLOT = samples.unit_ballot()
@@ -22,14 +22,14 @@ papers = st.fixed_dictionaries({name: st.sampled_from(Choice) for name in IDS})
 @given(papers)
 def test_a_secret_paper_is_read_as_it_was_written(choices):
     size = paper.compute_padded_size(BALLOT)
-    content = paper.serialize_padded_ballot_paper(PublishedPaper(choices), size)
+    content = paper.serialize_padded_ballot_paper(PublishedBallotPaper(choices), size)
     assert len(content) == size
-    assert paper.parse_padded_ballot_paper(content) == PublishedPaper(choices)
+    assert paper.parse_padded_ballot_paper(content) == PublishedBallotPaper(choices)
 
 
 @given(papers, st.sampled_from(ROLL))
 def test_a_named_paper_is_as_long_whoever_signs_it(choices, by):
-    named = PublishedPaper(choices, by.id, by.name)
+    named = PublishedBallotPaper(choices, by.id, by.name)
     content = paper.serialize_padded_ballot_paper(named, paper.compute_padded_size(BY_NAME))
     assert len(content) == paper.compute_padded_size(BY_NAME)
     assert paper.parse_padded_ballot_paper(content) == named
@@ -39,20 +39,20 @@ def test_a_named_paper_is_as_long_whoever_signs_it(choices, by):
 def test_the_order_in_which_a_browser_sent_the_choices_is_not_stored(choices, order):
     size = paper.compute_padded_size(BALLOT)
     sent = {name: choices[name] for name in order}
-    assert paper.serialize_padded_ballot_paper(PublishedPaper(sent), size) == paper.serialize_padded_ballot_paper(
-        PublishedPaper(choices), size
+    assert paper.serialize_padded_ballot_paper(PublishedBallotPaper(sent), size) == paper.serialize_padded_ballot_paper(
+        PublishedBallotPaper(choices), size
     )
 
 
 def test_the_longest_paper_fills_its_size_and_no_more():
     longest = dict.fromkeys(IDS, max(Choice, key=len))
-    text = paper.serialize_padded_ballot_paper(PublishedPaper(longest), paper.compute_padded_size(BALLOT))
+    text = paper.serialize_padded_ballot_paper(PublishedBallotPaper(longest), paper.compute_padded_size(BALLOT))
     assert text.endswith(b"}\x80")
 
 
 def test_a_paper_that_would_stand_out_by_its_length_is_not_written():
     with pytest.raises(ValueError, match="does not fit"):
-        paper.serialize_padded_ballot_paper(PublishedPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), 40)
+        paper.serialize_padded_ballot_paper(PublishedBallotPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), 40)
 
 
 @pytest.mark.parametrize("content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"])

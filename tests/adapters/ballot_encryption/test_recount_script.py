@@ -16,7 +16,7 @@ from pydantic import TypeAdapter
 from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_published_count
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, list_recused_nominations
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper, verify_published_count
+from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount, verify_published_count
 from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio, Recusal, TieRule
@@ -49,7 +49,7 @@ def test_the_worked_example_is_a_published_count_that_holds():
 
 def test_every_key_of_a_file_is_named_in_the_page():
     page = (DOCS / "published-count.md").read_text()
-    count = replace(published(), papers=(PublishedPaper({}, "u1", "Đơn vị 1"),))
+    count = replace(published(), papers=(PublishedBallotPaper({}, "u1", "Đơn vị 1"),))
     everything = TypeAdapter(PublishedCount).dump_json(count).decode()
     names = set(re.findall(r'"([a-z_]+)":', everything))
     assert not {name for name in names if f"`{name}`" not in page}
@@ -91,7 +91,7 @@ def counts(draw: Any) -> PublishedCount:
     names = [one.nomination_id for one in slate]
     whole = st.fixed_dictionaries({name: st.sampled_from(Choice) for name in names})
     papers = [
-        PublishedPaper({name: choice[name] for name in names if name not in own})
+        PublishedBallotPaper({name: choice[name] for name in names if name not in own})
         for voter in roll
         if (choice := draw(st.none() | whole)) is not None
         and (own := list_recused_nominations(slate, rules, voter)) is not None

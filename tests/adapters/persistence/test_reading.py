@@ -35,7 +35,7 @@ def sample_database(database: Database) -> Database:
 
 
 def _units(database: Database, **filters: object) -> list[str]:
-    found = database.records.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
+    found = database.case_queries.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
     return [item.unit_id for item in found.items]
 
 
@@ -75,32 +75,32 @@ def test_visibility_limits_what_is_read(sample_database):
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
 def test_paging_shows_every_nomination_once(sample_database, limit):
-    pages = list(iterate_pages(partial(sample_database.records.list_nominations, NominationFilter(), limit=limit)))
+    pages = list(iterate_pages(partial(sample_database.case_queries.list_nominations, NominationFilter(), limit=limit)))
     assert [item.unit_id for page in pages for item in page] == _units(sample_database)
     assert len(pages) == -(-10 // limit)
 
 
 def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
-    listed = sample_database.records.list_nominations(NominationFilter(year=2024)).items
+    listed = sample_database.case_queries.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
     with sent_to(sample_database.engine) as statements:
-        found = sample_database.records.find_nominations_by_id([*ids, "none"])
+        found = sample_database.case_queries.find_nominations_by_id([*ids, "none"])
     assert found == {one.id: one for one in listed}
     assert len(found) > 1
     assert len(statements) == 1
-    assert sample_database.records.find_nominations_by_id([]) == {}
+    assert sample_database.case_queries.find_nominations_by_id([]) == {}
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
 def test_a_cursor_from_elsewhere_is_invalid(sample_database, cursor):
     with pytest.raises(CursorInvalid):
-        sample_database.records.list_nominations(NominationFilter(), cursor)
+        sample_database.case_queries.list_nominations(NominationFilter(), cursor)
     with pytest.raises(CursorInvalid):
-        sample_database.records.list_audit_entries(HistoryFilter(), cursor)
+        sample_database.case_queries.list_audit_entries(HistoryFilter(), cursor)
 
 
 def _keys(database: Database, **filters: object) -> list[tuple[str, str]]:
-    found = database.records.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
+    found = database.case_queries.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
     return [(hashed.entry.account_id, hashed.entry.key) for hashed in found.items]
 
 
@@ -133,9 +133,9 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
     assert len(_keys(database, role="vice_chairman")) == 4
     tags = ("signer:decision:signed", "standing:decision:drafted")
     filters = HistoryFilter(tags=tags)
-    newest = database.records.list_audit_entries(filters).items
+    newest = database.case_queries.list_audit_entries(filters).items
     assert len(newest) == 4
-    assert database.records.list_audit_entries(filters, oldest_first=True).items == newest[::-1]
+    assert database.case_queries.list_audit_entries(filters, oldest_first=True).items == newest[::-1]
 
 
 def test_visibility_limits_the_history_too(database):
@@ -159,16 +159,16 @@ def test_visibility_limits_the_history_too(database):
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
 def test_paging_shows_every_entry_once(sample_database, chain):
     filters = HistoryFilter(chain=chain)
-    pages = iterate_pages(partial(sample_database.records.list_audit_entries, filters, limit=1))
+    pages = iterate_pages(partial(sample_database.case_queries.list_audit_entries, filters, limit=1))
     entries = [hashed for page in pages for hashed in page]
-    assert tuple(entries) == sample_database.records.list_audit_entries(filters).items
+    assert tuple(entries) == sample_database.case_queries.list_audit_entries(filters).items
     assert len({hashed.hash for hashed in entries}) == (2 if chain else 11)
 
 
 def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(sample_database):
-    first = sample_database.records.list_audit_entries(HistoryFilter(), limit=6)
+    first = sample_database.case_queries.list_audit_entries(HistoryFilter(), limit=6)
     sample_database.cases.record_nomination(samples.proposed("late"))
-    second = sample_database.records.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
+    second = sample_database.case_queries.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
     keys = [(hashed.entry.account_id, hashed.entry.key) for hashed in (*first.items, *second.items)]
     assert len(keys) == len(set(keys)) == 11
 
@@ -176,13 +176,13 @@ def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(sample_database):
 def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
         database.cases.record_round(samples.opened_round(year))
-    first = database.records.list_rounds(limit=2)
+    first = database.case_queries.list_rounds(limit=2)
     assert [found.year for found in first.items] == [2024, 2023]
-    rest = database.records.list_rounds(cursor=first.next_cursor, limit=2)
+    rest = database.case_queries.list_rounds(cursor=first.next_cursor, limit=2)
     assert [found.year for found in rest.items] == [2022]
-    assert [found.year for found in database.records.list_rounds(year=2023).items] == [2023]
-    assert len(database.records.list_rounds(bloc_id="vhxh").items) == 3
-    assert database.records.list_rounds(bloc_id="x").items == ()
+    assert [found.year for found in database.case_queries.list_rounds(year=2023).items] == [2023]
+    assert len(database.case_queries.list_rounds(bloc_id="vhxh").items) == 3
+    assert database.case_queries.list_rounds(bloc_id="x").items == ()
 
 
 def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]:
@@ -197,14 +197,14 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         database.cases.record_sitting(samples.dated(sitting, add_to_now(minutes=number)))
         draft = samples.drafted((signing,), f"d-{number}")
         database.cases.record_decision(samples.dated(draft, add_to_now(minutes=number)))
-    sittings = database.records.list_sittings(limit=2)
+    sittings = database.case_queries.list_sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
-    assert _ids(database.records.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
-    decisions = database.records.list_decisions(limit=2)
+    assert _ids(database.case_queries.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
+    decisions = database.case_queries.list_decisions(limit=2)
     assert _ids(decisions) == ["d-2", "d-1"]
-    assert _ids(database.records.list_decisions(decisions.next_cursor, 2)) == ["d-0"]
+    assert _ids(database.case_queries.list_decisions(decisions.next_cursor, 2)) == ["d-0"]
     drafted = decisions.items[0]
-    listed = database.records.list_decision_rows(DecisionFilter())
+    listed = database.case_queries.list_decision_rows(DecisionFilter())
     assert _ids(listed) == ["d-2", "d-1", "d-0"]
     line = listed.items[0]
     assert (line.honoured_name, line.names) == (drafted.honoured_name, 1)
@@ -216,7 +216,7 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         (DecisionFilter(year=samples.NOW.year - 1), 0),
         (DecisionFilter(visible_to=Visibility(everything=False)), 0),
     ):
-        assert len(database.records.list_decisions(filters=filters).items) == there, filters
+        assert len(database.case_queries.list_decisions(filters=filters).items) == there, filters
 
 
 def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
@@ -231,7 +231,8 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
         )
         database.cases.record_decision(samples.altered(samples.drafted((case,), decision_id), refers_to=refers_to))
     listed = {
-        one: set(_ids(database.records.list_decisions(filters=DecisionFilter(year=one)))) for one in (year - 1, year)
+        one: set(_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=one))))
+        for one in (year - 1, year)
     }
     assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}
 
@@ -240,7 +241,7 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
 def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(sample_database, oldest_first):
     case = samples.store(sample_database, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted")
     sample_database.cases.record_decision(samples.drafted((case,), "granted"))
-    read = partial(sample_database.records.list_audit_entries, oldest_first=oldest_first)
+    read = partial(sample_database.case_queries.list_audit_entries, oldest_first=oldest_first)
     chains = ("nomination:2023.", case.chain, "decision:granted")
     expected = [one for one in read(HistoryFilter()).items if one.entry.chain.startswith(chains)]
     assert {one.entry.chain.partition(":")[0] for one in expected} == {"nomination", "decision"}
@@ -250,25 +251,25 @@ def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(sample_
 
 
 def test_a_missing_subject_is_unknown(database):
-    records = database.records
+    queries = database.case_queries
     for ask in (
-        records.get_nomination,
-        records.get_round,
-        records.get_ballot_view,
-        records.get_sitting,
-        records.get_decision,
-        records.get_unit,
-        records.get_bloc,
-        records.get_council,
+        queries.get_nomination,
+        queries.get_round,
+        queries.get_ballot_view,
+        queries.get_sitting,
+        queries.get_decision,
+        queries.get_unit,
+        queries.get_bloc,
+        queries.get_council,
     ):
         with pytest.raises(Unknown):
             ask("x")
     with pytest.raises(Unknown):
-        records.get_bloc_year("x", 2023)
-    assert records.find_act_receipt("nomination:x", "k") is None
-    assert records.list_chain_entries("nomination:x") == ()
+        queries.get_bloc_year("x", 2023)
+    assert queries.find_act_receipt("nomination:x", "k") is None
+    assert queries.list_chain_entries("nomination:x") == ()
 
 
 def test_a_database_that_does_not_answer_is_not_ready():
     with Database.connect("postgresql://nobody@127.0.0.1:1/nothing?connect_timeout=1") as gone:
-        assert not gone.records.is_database_ready()
+        assert not gone.case_queries.is_database_ready()

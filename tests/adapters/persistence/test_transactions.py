@@ -41,7 +41,7 @@ def test_any_other_error_of_the_database_passes_unchanged(database):
 
 
 def list_unit_names(database: Database) -> set[str]:
-    return {unit.name for unit in database.records.list_units()}
+    return {unit.name for unit in database.case_queries.list_units()}
 
 
 def add_unit(database: Database, unit_id: str) -> None:
@@ -91,15 +91,15 @@ def test_a_snapshot_within_another_sees_the_same_and_does_not_end_it(database):
 
 def test_a_query_outside_the_snapshot_leaves_no_connection_taken(database):
     with database.read_snapshot():
-        with database.outside_moment():
-            database.records.list_provinces()
+        with database.bypass_snapshot():
+            database.case_queries.list_provinces()
         assert database.connections_in_use == 0
-        database.records.list_provinces()
+        database.case_queries.list_provinces()
         assert database.connections_in_use == 1
 
 
 def test_a_failed_write_is_rolled_back_on_a_connection_that_ran_a_query_without_a_transaction(database):
-    database.records.list_provinces()
+    database.case_queries.list_provinces()
     before = list_unit_names(database)
     with suppress(KeyError), Transactions(database.engine).open_write_session() as session:
         session.add(UnitRow(id="undone", name="", short_name="", province_id=""))

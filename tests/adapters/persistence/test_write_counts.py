@@ -30,7 +30,7 @@ def notices_to(*units):
 
 
 def count_notices(database, unit):
-    return len(database.records.list_notices(build_officer(unit), NOW).items)
+    return len(database.case_queries.list_notices(build_officer(unit), NOW).items)
 
 
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):

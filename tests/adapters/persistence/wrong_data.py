@@ -47,7 +47,7 @@ class Awards:
         database.rulebooks.save_rulebooks(load_rule_packs().packs(), samples.LONG_AGO)
 
     def case(self, case_id: str) -> Nomination:
-        return self.database.records.get_nomination(case_id)
+        return self.database.case_queries.get_nomination(case_id)
 
     def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
         """Store a person's nomination that awaits its decision."""
@@ -139,7 +139,7 @@ class Awards:
     def rewrite(self, chain: str, entry: dict[str, Any] | None = None, **fields: Any) -> None:
         """Change the state of a case alone: nothing else follows it."""
         case_type, _, case_id = chain.partition(":")
-        before = self.database.records.get_case(chain)
+        before = self.database.case_queries.get_case(chain)
         after = replace(before, revision=before.revision + 1, **fields)
 
         def change(session: Session) -> None:

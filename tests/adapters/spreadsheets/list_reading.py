@@ -7,8 +7,8 @@ from types import SimpleNamespace
 from api.features.list_import.people_columns import build_staff_spreadsheet_format
 from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
 from api.features.list_import.unit_columns import build_unit_spreadsheet_format
-from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.domain.authority import Role
 from suyton.domain.person import Office
 from suyton.domain.rules.terms import CommendationKind
@@ -58,8 +58,8 @@ def build(text, *merged):
 
 
 def read(kind, book, mapping=None, saved=None):
-    mapping = mapping or ListMapping()
-    return read_spreadsheet_list(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
+    mapping = mapping or SpreadsheetMapping()
+    return parse_spreadsheet(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
 
 
 def pick(filled, fields):

@@ -5,7 +5,7 @@ from io import BytesIO
 
 from openpyxl import Workbook
 
-from suyton.adapters.spreadsheets.list_format import Column
+from suyton.adapters.spreadsheets.spreadsheet_format import Column
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from suyton.adapters.spreadsheets.choice_lists import read_list_from_worksheets
+from suyton.adapters.spreadsheets.entry_reading import parse_worksheets
 from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
-from suyton.adapters.spreadsheets.mapping import ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.mapping import SavedMapping, SpreadsheetMapping
 from suyton.domain.text.phrases import trim_name
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
 from tests.adapters.spreadsheets.list_reading import FORMATS, build, pick
@@ -19,9 +19,9 @@ FEW_EXAMPLES = settings(max_examples=40, deadline=None)
 
 
 def read(kind, book, **answers):
-    mapping = ListMapping(answers=answers)
+    mapping = SpreadsheetMapping(answers=answers)
     pages = read_worksheets_of_any_format(save_workbook(book))
-    return read_list_from_worksheets(pages, FORMATS[kind](mapping), mapping, SavedMapping())
+    return parse_worksheets(pages, FORMATS[kind](mapping), mapping, SavedMapping())
 
 
 def build_births(births, number_format):

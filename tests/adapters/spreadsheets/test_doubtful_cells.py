@@ -3,7 +3,7 @@
 import pytest
 
 from api.features.list_import.import_steps import format_grouped_cell_errors
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from tests.adapters.spreadsheets.list_reading import CONTEXT, MERIT, build, pick, read
 
@@ -15,7 +15,7 @@ def list_open_questions(filled):
 def read_nominee(cell, **answers):
     book = build("STT|Họ và tên|Chức vụ|Đề nghị\n1|?|Bác sĩ|Bằng khen")
     book.active["B2"] = cell
-    return read("proposals", book, ListMapping(answers=answers))
+    return read("proposals", book, SpreadsheetMapping(answers=answers))
 
 
 @pytest.mark.parametrize(
@@ -80,7 +80,7 @@ def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_
     ],
 )
 def test_a_nominee_keeps_the_post_and_workplace_beside_the_name(cell, typed, read_as):
-    mapping = ListMapping(answers={"subject_name": {cell: typed}})
+    mapping = SpreadsheetMapping(answers={"subject_name": {cell: typed}})
     filled = read("proposals", build(f"STT|Họ và tên|Đề nghị\n1|{cell}|Bằng khen"), mapping)
     assert pick(filled, "subject_name honorific post address") == [read_as]
 
@@ -103,7 +103,7 @@ def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():
     asked = list_open_questions(read("proposals", book))
     assert asked == [("award_id", "LĐTT → 2023"), ("award_id", "Bằng khen → 2023")]
     answers = {"award_id": {"LĐTT → 2023": "-", "Bằng khen → 2023": MERIT}}
-    filled = read("proposals", book, ListMapping(answers=answers))
+    filled = read("proposals", book, SpreadsheetMapping(answers=answers))
     assert pick(filled, "subject_name honorific award_id") == [f"Đỗ Thị An|ms|{MERIT}", f"Đỗ Thị Ba|ms|{MERIT}"]
 
 

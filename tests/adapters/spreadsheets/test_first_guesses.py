@@ -4,7 +4,7 @@ import pytest
 from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
 from tests.adapters.spreadsheets.list_reading import MERIT, build, pick, read
 
 WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
@@ -210,17 +210,17 @@ def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
     assert [row.reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
     assert filled.tables[1].reason == "hidden_sheet"
     tables = TableMapping(1, rows={2: False, 4: True}), TableMapping(2, is_read=True, last_row=2)
-    corrected = read("proposals", book, ListMapping(tables))
+    corrected = read("proposals", book, SpreadsheetMapping(tables))
     assert pick(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
 
 
 def test_corrected_headings_and_answers_serve_for_the_next_list():
     text = "Bảng kê|năm 2026\nNgười|Mục xin\nLê Văn An|Loại A\nLê Văn Ba|Loại A\nLê Văn Tư|Loại B"
     table = TableMapping(header_row=2, columns={"B": "award_id"})
-    asked = read("proposals", build(text), ListMapping((table,))).questions
+    asked = read("proposals", build(text), SpreadsheetMapping((table,))).questions
     assert [(one.text, one.rows) for one in asked if one.text] == [("Loại A", 2), ("Loại B", 1)]
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
-    filled = read("proposals", build(text), ListMapping((table,), answers))
+    filled = read("proposals", build(text), SpreadsheetMapping((table,), answers))
     assert pick(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
     saved = filled.collect_reusable_corrections()
     later = read("proposals", build("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)

@@ -12,12 +12,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
-from suyton.adapters.spreadsheets.criteria_lists import read_criteria
 from suyton.adapters.spreadsheets.displayed_values import format_excel_number_or_date
+from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font
-from suyton.adapters.spreadsheets.list_format import ListFormat
+from suyton.adapters.spreadsheets.score_table_reading import read_criteria
+from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetFormat
 from tests.adapters.spreadsheets.edited_files import build_xlsx_row
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
 from tests.adapters.spreadsheets.office_lists import PEOPLE
@@ -132,6 +132,6 @@ WORDS = [None, "I", "A", "1", "1.1", "a)", "-", "nt", "Tổng số", "II. Điể
 def test_a_table_is_found_among_any_rows_or_refused(headings, rows, position):
     content = BytesIO(build_xlsx(*rows[:position], headings, *rows[position:]))
     with suppress(FileUnusable):
-        assert len(read_spreadsheet_list(content, ListFormat(PEOPLE)).rows) <= len(rows)
+        assert len(parse_spreadsheet(content, SpreadsheetFormat(PEOPLE)).rows) <= len(rows)
     with suppress(FileUnusable):
         assert len(read_criteria(content).rows) <= len(rows)

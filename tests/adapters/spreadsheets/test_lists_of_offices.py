@@ -10,20 +10,20 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
+from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
-from suyton.adapters.spreadsheets.list_format import Column, FilledList, ListFormat
+from suyton.adapters.spreadsheets.spreadsheet_format import Column, ParsedSpreadsheet, SpreadsheetFormat
 from tests.adapters.spreadsheets.office_lists import PEOPLE, table, written
 
 UNITS = [Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
 HEADS = ["TT", "Họ và tên", "Hình thức khen thưởng (đề nghị)", "Thành tích", "Ghi chú"]
 
 
-def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:
-    return read_spreadsheet_list(BytesIO(content), ListFormat(columns))
+def read(content: bytes, columns: list[Column] = PEOPLE) -> ParsedSpreadsheet:
+    return parse_spreadsheet(BytesIO(content), SpreadsheetFormat(columns))
 
 
-def list_skipped(filled: FilledList) -> list[str]:
+def list_skipped(filled: ParsedSpreadsheet) -> list[str]:
     rows = (row for table in filled.tables for row in table.rows)
     return [row.text for row in rows if row.reason in {"part", "total", "note"}]
 

@@ -58,7 +58,7 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
     (office,) = (await me.read("/me"))["appointments"]
     assert (office["role"], office["scope_id"]) == ("unit_officer", "ban-dan-toc")
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_renewed_password_ends_the_old_one_and_every_session(client_without_temporal, admin):
@@ -117,7 +117,7 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin,
     assert [holds(one, now) for one in (LAN["login"], "van-thu")] == [True, False]
     assert [holds(one, after) for one in (LAN["login"], "van-thu")] == [False, True]
     assert sqlite_database.people.get_person(LAN["login"]).closes_at == start_of_day(last + timedelta(1))
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
     assert (await admin.act(f"{HERE}/return", WHY)).is_success
     assert sqlite_database.people.get_person(LAN["login"]).closes_at is None
 

@@ -128,7 +128,7 @@ async def test_only_overlapping_absences_replace_each_other(admin, sqlite_databa
     assert is_clerk(sqlite_database, "so-y-te", 0, 47) == [False, True]
     await admin.do("/people/van-thu/absences/end", {})
     assert is_clerk(sqlite_database, "so-y-te", 47) == [False]
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_substitute_who_is_absent_too_is_refused(admin):
@@ -154,7 +154,7 @@ async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_of
     await admin.do_twice("/people/lan/return", {"reason": "Ở lại"})
     assert is_clerk(sqlite_database, "lan", 30, 31) == [True, False], "its own end stays"
     assert is_clerk(sqlite_database, "so-y-te", 21) == [False]
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(admin, sqlite_database):

@@ -38,7 +38,7 @@ def notices(app, sqlite_database):
     async def list_codes(login="quan-tri"):
         [notifier] = [one for one in app.state.container.background_tasks if isinstance(one, AdministratorNotifier)]
         await notifier.run_once()
-        return [one.code for one in sqlite_database.records.list_notices(actor(login), datetime.now(UTC)).items]
+        return [one.code for one in sqlite_database.case_queries.list_notices(actor(login), datetime.now(UTC)).items]
 
     return list_codes
 
@@ -53,12 +53,12 @@ def back_up(sqlite_url, tmp_path):
 
 async def test_a_failed_backup_is_mailed_once_and_again_only_if_it_recurs(notices, back_up, sqlite_database):
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
-    sqlite_database.letters.save_preferences(EmailPreferences("quan-tri", "an@example.vn", "en", long_ago))
+    sqlite_database.emails.save_preferences(EmailPreferences("quan-tri", "an@example.vn", "en", long_ago))
     mornings = (SmtpMailer(sqlite_database).deliver(MONDAY + timedelta(days)) for days in range(5))
     for emails in (1, 0):
         assert back_up("a-file") == 2
         assert (await notices(), await notices("so-noi-vu"), next(mornings)) == (["backup_failed"], [], emails)
-    assert "suyton doctor" in sqlite_database.letters.list_sent_emails("quan-tri")[0].text
+    assert "suyton doctor" in sqlite_database.emails.list_sent_emails("quan-tri")[0].text
     assert (back_up("backups"), await notices()) == (0, [])
     assert (back_up("a-file"), await notices(), next(mornings)) == (2, ["backup_failed"], 1)
 
@@ -98,7 +98,7 @@ async def test_a_nightly_check_that_breaks_off_or_finds_damage_is_noticed(notice
 
     sqlite_database.cases.record_nomination(samples.proposed())
     with monkeypatch.context() as patch:
-        patch.setattr(sqlite_database.records, "find_broken_audit_links", Mock(side_effect=OSError("no disk")))
+        patch.setattr(sqlite_database.case_queries, "find_broken_audit_links", Mock(side_effect=OSError("no disk")))
         with pytest.raises(OSError, match="no disk"):
             sqlite_database.verifications.verify("first night")
     assert await notices() == ["verification_failed"]

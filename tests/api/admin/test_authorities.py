@@ -37,7 +37,9 @@ async def link(admin, issued):
 
 @pytest.fixture
 def places(sqlite_database):
-    return lambda folder: [one for one in sqlite_database.centres.list_uploaded_files() if one.startswith(folder)]
+    return lambda folder: [
+        one for one in sqlite_database.province_settings.list_uploaded_files() if one.startswith(folder)
+    ]
 
 
 @pytest.fixture
@@ -104,11 +106,11 @@ async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it
     old, new = Authority.root("CA"), Authority.root("CA")
     good, revoked, successor = old.issue("A"), old.issue("B"), old.crl(THIRD)
     old.revoke(revoked, VALID_FROM)
-    store = admin.client._transport.app.state.container.papers.store
+    store = admin.client._transport.app.state.container.paper_sources.store
     file = store.put(BytesIO(old.crl(SECOND)), "application/octet-stream", "ca.crl", "authority")
     place = f"crls/{sha256(old.own.certificate.subject.public_bytes()).hexdigest()[:16]}.{SECOND:%Y%m%d%H%M%S}.crl"
     with Session(sqlite_database.engine) as session, session.begin():
-        session.merge(OwnPapersRow(province_id="bac-kan", said=OwnPapers(files={place: file})))
+        session.merge(OwnPapersRow(province_id="bac-kan", settings=OwnPapers(files={place: file})))
 
     await enter(admin, old.own.der, new.own.der, new.crl(datetime.now(UTC)))
     assert (await link(admin, good), place in places("crls/")) == ("good", True)

@@ -139,7 +139,7 @@ async def test_a_process_without_its_database_serves_nobody(tmp_path):
 
 async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sqlite_database, tmp_path):
     untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
-    sqlite_database.untold.save_item(untold)
+    sqlite_database.portal_backlog.save_item(untold)
     client = await connect(NO_SERVER, lazy=True)
     filed = {"H03-5": "unknown, noun: unit"}
     looked_at = service_health.ServiceHealth(build_test_settings(tmp_path), sqlite_database, client, lambda: filed)
@@ -215,7 +215,7 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
         standby = make_url(url).update_query_dict({"options": "-c default_transaction_read_only=on"})
         with Database.connect(standby.render_as_string(hide_password=False)) as read_only:
             with read_only.read_snapshot():
-                read_only.records.list_provinces()  # which must not leave its connection asking for READ WRITE
+                read_only.case_queries.list_provinces()  # which must not leave its connection asking for READ WRITE
             answer = await readiness(build_test_settings(tmp_path), read_only, NO_SERVER)
             read_only.credentials.record_last_use("a session", NOW)  # as on every page that is read
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")

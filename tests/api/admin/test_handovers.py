@@ -65,7 +65,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert line[titles["Tiêu đề hồ sơ"]] == title
     with (folder / "data" / str(line[titles["Tệp tin hồ sơ"]])).open("rb") as file:
         found = verify_case_file(file, [LOG_KEYS.own.public_key])
-    assert {entry.said["chain"] for _, entry in found.lines} == {case.chain}
+    assert {entry.content["chain"] for _, entry in found.lines} == {case.chain}
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}
@@ -75,4 +75,4 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert left["chain"] == decision.chain
     other = await clerk.act("/provinces/bac-kan/handovers", receipt)
     assert read_problem(other) == (409, "nothing_to_hand_over")
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []

@@ -49,7 +49,7 @@ async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin,
     for path in ("/rules/end", "/days/end"):
         await admin.do(HERE + path, ACTS[path])
     assert [one["id"] for one in await admin.read_list("/rules")] == plain
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
@@ -68,7 +68,7 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(client_without_te
     for path, body in ACTS.items():
         assert read_problem(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
     assert (await someone.read(f"{HERE}/rules"))["edition"] == 0
-    assert not sqlite_database.records.list_chain_entries("province:bac-kan")
+    assert not sqlite_database.case_queries.list_chain_entries("province:bac-kan")
 
 
 async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(client_without_temporal, sqlite_database):

@@ -46,7 +46,7 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
         (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
     assert sqlite_database.credentials.get_or_create_first_admin_link(now) is None
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_nobody_begins_a_second_province(admin):
@@ -86,7 +86,7 @@ async def test_an_administrator_says_what_stands_on_papers(admin, sqlite_databas
     for wrong, why in (({"standing_symbol": "b t"}, "symbol_faulty"), ({"standing_name": "Sở 漢"}, "sign_unprintable")):
         assert read_problem(await admin.act(OFFICE, wrong)) == (422, why)
     assert await admin.read(OFFICE) == after
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_database):

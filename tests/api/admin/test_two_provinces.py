@@ -44,9 +44,9 @@ async def test_central_bodies_read_the_appointments_of_their_own_province_only(
 
     async def found(login: str) -> bool:
         visibility = compute_visibility(
-            sqlite_database.records, sqlite_database.accounts.get_actor(login), datetime.now(UTC)
+            sqlite_database.case_queries, sqlite_database.accounts.get_actor(login), datetime.now(UTC)
         )
-        return any(one.id == "sap-den" for one in sqlite_database.records.search_everything("Sắp Đến", visibility))
+        return any(one.id == "sap-den" for one in sqlite_database.case_queries.search_everything("Sắp Đến", visibility))
 
     assert (await found("kiem-toan"), await found(NEIGHBOUR)) == (True, False)
 
@@ -54,7 +54,7 @@ async def test_central_bodies_read_the_appointments_of_their_own_province_only(
 async def test_each_province_has_its_own_names_of_units_and_blocs(client_without_temporal, admin, sqlite_database):
     neighbour = await sign_in_client(client_without_temporal, NEIGHBOUR)
     unit = {"name": "Sở Y tế", "short_name": "SYT", "decision_number": "1/QĐ"}
-    ours = (one for one in sqlite_database.records.list_blocs() if one.province_id == "bac-kan")
+    ours = (one for one in sqlite_database.case_queries.list_blocs() if one.province_id == "bac-kan")
     bloc = {"name": next(ours).name}
     for path, body in (("/units", unit), ("/blocs", bloc)):
         assert read_problem(await admin.act(path, body)) == (409, "name_taken")

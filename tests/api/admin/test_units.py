@@ -37,10 +37,10 @@ async def test_a_mistyped_name_is_fixed_without_a_decision(standing_body, admin,
     taken = {"name": "Ban Dân tộc"}
     assert read_problem(await admin.act(path, taken)) == (409, "name_taken")
     assert (await admin.act(path, {"name": "Sở Y tế và Dân số"})).is_success
-    unit = sqlite_database.records.get_unit_histories().get_history("so-y-te")
+    unit = sqlite_database.case_queries.get_unit_histories().get_history("so-y-te")
     before = date.fromisoformat(NAME["valid_from"]) - timedelta(days=1)
     assert [unit.name_on(before), unit.name_on(TODAY)] == ["Sở Y tế tỉnh", "Sở Y tế và Dân số"]
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize("renamed_before", [False, True])
@@ -50,9 +50,9 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(standing_body, sql
         await standing_body.do(f"{here}/names", NAME, 201)
     await standing_body.do(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
     await standing_body.do(f"{here}/spelling", {"name": "Sở hôm nay"})
-    unit = sqlite_database.records.get_unit_histories().get_history("so-y-te")
+    unit = sqlite_database.case_queries.get_unit_histories().get_history("so-y-te")
     assert (unit.name_on(TODAY), unit.name_on(ahead)) == ("Sở hôm nay", "Sở ngày mai")
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(
@@ -184,7 +184,7 @@ async def test_a_unit_that_its_twin_request_creates_meanwhile_gets_the_same_rece
     standing_body, sqlite_database, monkeypatch
 ):
     body, key = {"name": "Sở Mới", "kind": "department", "decision_number": "5/QĐ-UBND"}, make_unique_key()
-    queries, loop, twins = type(sqlite_database.records), asyncio.get_running_loop(), []
+    queries, loop, twins = type(sqlite_database.case_queries), asyncio.get_running_loop(), []
     read = queries.get_unit_histories
 
     def read_and_let_the_twin_finish(records):

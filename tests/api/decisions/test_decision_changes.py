@@ -82,21 +82,21 @@ async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in
     names = {decision["recipients"][0]["nomination_id"]: "Tên in đúng"}
     body = MISPRINT | {"signer_id": "chu-tich", "names": names}
     draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
-    records = service_after_story.database.records
+    queries = service_after_story.database.case_queries
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
         person, path, key = (
             await sign_in_client(anonymous_client, login),
             f"/decisions/{draft}/{act}",
             make_unique_key(),
         )
-        before = records.get_decision(draft)
+        before = queries.get_decision(draft)
         receipt = await person.do(path, {"secret": SECRET}, key=key)
         with monkeypatch.context() as patch:
             # Written as soon as anything has been asked: that one answer is from before.
             early = iter([True])
             for name, answer in (("find_act_receipt", None), ("get_decision", before)):
-                ask = getattr(records, name)
-                patch.setattr(records, name, partial(_stale_then_current, early, answer, ask))
+                ask = getattr(queries, name)
+                patch.setattr(queries, name, partial(_stale_then_current, early, answer, ask))
             assert await person.do(path, {"secret": SECRET}, key=key) == receipt
 
 
@@ -127,7 +127,7 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(serv
     await clerk.do_twice(f"{here}/paper-original", entry)
     right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
     await clerk.do(f"{here}/paper-original/correction", right)
-    stored = service_after_story.database.records.get_decision(draft)
+    stored = service_after_story.database.case_queries.get_decision(draft)
     verification = (await anonymous_client.get(f"/api/v1/verify/{stored.code}")).json()
     assert (verification["number"], verification["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])
     assert verification["is_on_paper"] is True

@@ -55,7 +55,7 @@ async def test_a_units_decision_for_many_has_the_same_check(anonymous_client, se
     typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
     page = await send_in_bulk(anonymous_client, UNIT, "record_unit_decision", case, typed)
     assert f"Ngày 20/12/{LAST_YEAR - 1} ở trước năm xét khen thưởng {LAST_YEAR}" in page
-    assert service.database.records.get_nomination(case).stage == "awaiting_unit_decision"
+    assert service.database.case_queries.get_nomination(case).stage == "awaiting_unit_decision"
 
 
 async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_letter(anonymous_client, service):
@@ -65,7 +65,7 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     case, letter = forwarded["id"], forwarded["decision_id"]
     office = await sign_in_client(anonymous_client, "so-noi-vu")
 
-    dated = service.database.records.get_decision(letter).dated_on
+    dated = service.database.case_queries.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"
     answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(dated)}
     early = answer | {"decided_on": str(dated - timedelta(days=1))}

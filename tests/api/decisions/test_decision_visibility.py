@@ -92,10 +92,10 @@ async def test_no_view_shows_struck_names_or_internal_reasons(client_without_tem
 
 
 def test_queries_hide_them_for_every_caller(database):
-    records = database.records
-    visibility = compute_visibility(records, OUTSIDER, NOW)
-    entries = records.list_chain_entries("decision:d-1", visibility)
-    seen = repr((get_visible_decision(records, visibility, "d-1"), entries))
+    queries = database.case_queries
+    visibility = compute_visibility(queries, OUTSIDER, NOW)
+    entries = queries.list_chain_entries("decision:d-1", visibility)
+    seen = repr((get_visible_decision(queries, visibility, "d-1"), entries))
     assert [one for one in SECRETS if one in seen] == []
     assert entries[-2].signature.name == SIGNER.name
 
@@ -107,8 +107,8 @@ def test_a_replaced_or_annulled_scan_is_for_the_central_bodies(database):
 
 
 def test_a_past_day_shows_neither(database):
-    first, second = (database.records.with_past_day(DAY + timedelta(days)) for days in (0, 1))
-    visibility, clerk_visibility = (compute_visibility(database.records, one, NOW) for one in (OUTSIDER, CLERK))
+    first, second = (database.case_queries.with_past_day(DAY + timedelta(days)) for days in (0, 1))
+    visibility, clerk_visibility = (compute_visibility(database.case_queries, one, NOW) for one in (OUTSIDER, CLERK))
     assert get_visible_decision(first, clerk_visibility, "d-1").issued_paper == ANNULLED
     with pytest.raises(Unknown):
         get_visible_decision(first, visibility, "d-1")

@@ -142,7 +142,7 @@ def test_only_who_prints_them_is_offered_certificates_and_gets_them():
 
 def issued_merit(played: Service) -> Decision:
     """The story's decision on certificates; other tests may have drafted corrections of it."""
-    decisions = played.database.records.list_decisions().items
+    decisions = played.database.case_queries.list_decisions().items
     merits = [one for one in decisions if one.award_id == MERIT]
     return next(
         one for one in merits if DecisionPaper.CERTIFICATE in list_renderable_decision_papers(sources_of(), one)
@@ -223,7 +223,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     round_ = replace(ROUND, tally=replace(ROUND.tally, lines=tuple(lines)))
     case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
     sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
-    sources.records.get_round = lambda _: round_
+    sources.case_queries.get_round = lambda _: round_
     text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert "1/3 (33,33%)" in text
 

@@ -181,10 +181,10 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
 
 async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, site):
     await province.choose("paper")
-    site.database.letters.save_preferences(EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
+    site.database.emails.save_preferences(EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
     await province.draft(CERTIFIED)
     SmtpMailer(site.database).deliver(date(2024, 3, 5))  # a working day
-    (message,) = site.database.letters.list_sent_emails(CLERK)
+    (message,) = site.database.emails.list_sent_emails(CLERK)
     assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", message.text)
     assert "ký tay, rồi ghi văn bản đã ký" in message.text
 
@@ -229,7 +229,7 @@ async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province
     await province.choose("both")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == ["issue_on_paper"]
-    site.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
+    site.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
     assert len(await province.listed(CLERK, "/notices", draft)) == 1
     for path in ("/tasks", draft, "/signing"):
         page = await province.page(UNCERTIFIED, path)

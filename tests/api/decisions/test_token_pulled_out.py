@@ -45,7 +45,7 @@ class Signing:
 
     @property
     def decision(self) -> Decision:
-        return self.database.records.get_decision(self.decision_id)
+        return self.database.case_queries.get_decision(self.decision_id)
 
     @property
     def stage_and_number(self) -> tuple[DecisionStage, str]:
@@ -54,7 +54,7 @@ class Signing:
     @property
     def audit_tags(self) -> list[str]:
         """The tags of the decision's audit entries."""
-        chain = self.database.records.list_chain_entries(f"decision:{self.decision_id}")
+        chain = self.database.case_queries.list_chain_entries(f"decision:{self.decision_id}")
         return [hashed.entry.tag for hashed in chain]
 
     async def act(self, who: ApiClient, act: str, secret: str, key: str) -> httpx.Response:

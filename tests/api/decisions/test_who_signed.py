@@ -45,7 +45,7 @@ class Paper:
 
 @pytest.fixture
 def records(service):
-    return service.database.records
+    return service.database.case_queries
 
 
 async def enter_paper(caller, service, unit_id, name):
@@ -56,7 +56,7 @@ async def enter_paper(caller, service, unit_id, name):
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
     await clerk.do(f"/decisions/{id_}/paper-original", entry)
-    await wait_until(lambda: service.database.records.get_nomination(case).stage == "awarded")
+    await wait_until(lambda: service.database.case_queries.get_nomination(case).stage == "awarded")
     return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
 
 

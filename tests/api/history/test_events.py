@@ -39,7 +39,7 @@ async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, 
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     events, reached = await followed(auditor, limit=2)
-    placed = sqlite_database.order.list_entries_after(0, 100)
+    placed = sqlite_database.audit_order.list_entries_after(0, 100)
     assert [(event["place"], event["type"], event["case"]) for event in events] == [
         (one.place, one.sealed.entry.tag, one.sealed.entry.chain) for one in placed
     ]
@@ -76,7 +76,7 @@ async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, 
     lost = saved_position + 5
     """Others heard of so many more, which the backup does not have."""
     for unit in UNITS[1:]:
-        sqlite_database.order.skip_positions_after_restore(lost if told_of == "last" else None)
+        sqlite_database.audit_order.skip_positions_after_restore(lost if told_of == "last" else None)
         samples.propose(sqlite_database, unit)
         back = await auditor.ask("/events", after=lost)
         assert read_problem(back) == (404, "unknown")
@@ -88,7 +88,7 @@ async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, 
         events.append(event)
         saved_position, lost = reached, reached + 5
     assert (await followed(auditor))[0] == events
-    assert sqlite_database.order.assign_and_get_last_position() == len(events), "the log counts on without a gap"
+    assert sqlite_database.audit_order.assign_and_get_last_position() == len(events), "the log counts on without a gap"
 
 
 @pytest.fixture
@@ -101,7 +101,7 @@ async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[A
 
 
 async def test_many_wait_without_a_connection_and_are_notified_at_once(follower, sqlite_database):
-    before = sqlite_database.order.assign_and_get_last_position()
+    before = sqlite_database.audit_order.assign_and_get_last_position()
     waiting = [asyncio.create_task(follower.ask("/events", after=before, wait=30)) for _ in range(MAX_STREAMS_PER_USER)]
     await asyncio.sleep(1)
     assert (await follower.ask("/me")).status_code == 200, "they hold no connection"
@@ -118,7 +118,7 @@ async def test_many_wait_without_a_connection_and_are_notified_at_once(follower,
 
 
 async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_database):
-    before = sqlite_database.order.assign_and_get_last_position()
+    before = sqlite_database.audit_order.assign_and_get_last_position()
     samples.propose(sqlite_database, UNITS[0])
     *_, first = await streamed(follower, before + 1)
     samples.propose(sqlite_database, UNITS[1])

@@ -15,4 +15,4 @@ async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống
 
 
 def stage_of(service: Service, case: str) -> str:
-    return service.database.records.get_nomination(case).stage
+    return service.database.case_queries.get_nomination(case).stage

@@ -21,7 +21,7 @@ NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
 
 async def ids(played: Service) -> dict[str, str]:
     """The story's only sitting and its decision on the flag."""
-    case = played.database.records.get_nomination(NOMINATION)
+    case = played.database.case_queries.get_nomination(NOMINATION)
     return {"sitting": case.sitting_id, "decision": case.decision_id, "round": case.round_id}
 
 
@@ -108,10 +108,10 @@ async def test_lists_take_only_cases_that_are_ready(service_after_story, anonymo
 
 async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_after_story, anonymous_client):
     there = Registrar(service_after_story.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
-    records = service_after_story.database.records
-    proposed = records.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
+    queries = service_after_story.database.case_queries
+    proposed = queries.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}
-    round_ = records.get_round("2023.vhxh")
+    round_ = queries.get_round("2023.vhxh")
     unit = next(line.unit_id for line in round_.scores if line.unit_id not in taken)
     case = there.proposed(round_, unit, FLAG)
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
@@ -178,5 +178,5 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(ser
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
         assert read_problem(await unit.ask(f"{case}/case-file")) == (403, "case_file_restricted")
-    tags = {entry.said["tag"] for _, entry in found.lines}
+    tags = {entry.content["tag"] for _, entry in found.lines}
     assert "clerk:decision:issued" in tags

@@ -83,5 +83,5 @@ async def test_a_measure_declared_after_the_appraisal_logs_those_who_see_its_war
     member = await sign_in_client(anonymous_client, "uy-vien-01")
     assert (await member.read(f"/nominations/{case['id']}/summary"))["warnings"]
     await open_as(anonymous_client, "pho-chu-tich", f"/decisions/{case['decision_id']}")
-    readers = {who for _, who in service.database.personal.list_discipline_record_readers(subject_id)}
+    readers = {who for _, who in service.database.user_data.list_discipline_record_readers(subject_id)}
     assert readers == {"uy-vien-01", "pho-chu-tich"}

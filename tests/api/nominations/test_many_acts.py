@@ -21,7 +21,7 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
     assert "2 xong, 0 chưa được, 0 chưa làm" in (await anonymous_client.get(results.pop())).text
     assert not results
     for case in cases:
-        tags = [one.entry.tag for one in service.database.records.list_chain_entries(f"nomination:{case}")]
+        tags = [one.entry.tag for one in service.database.case_queries.list_chain_entries(f"nomination:{case}")]
         assert tags.count("standing:nomination:returned") == 1
 
 
@@ -40,9 +40,9 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anon
     paper = {"paper:award_decision": ("qd.pdf", build_plain_pdf(), "application/pdf")}
     done = await anonymous_client.post("/many", data={**form.fields, **named}, files=paper)
     assert done.status_code == 303
-    records = service.database.records
-    assert [records.get_nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
-    last = records.list_chain_entries(f"nomination:{cases[0]}")[-1].entry
+    queries = service.database.case_queries
+    assert [queries.get_nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
+    last = queries.list_chain_entries(f"nomination:{cases[0]}")[-1].entry
     assert [one.kind for one in last.attachments] == ["award_decision"]
 
 
@@ -56,7 +56,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymo
     assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
     assert (await anonymous_client.post("/many", data=sent)).status_code == 303
-    stages = {service.database.records.get_nomination(one).stage for one in cases}
+    stages = {service.database.case_queries.get_nomination(one).stage for one in cases}
     assert "in_appraisal" not in stages
 
 
@@ -67,7 +67,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
     form = (await open_page(anonymous_client, f"/nominations/{case}")).form("return_for_supplement")
     ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
     await anonymous_client.post(form.action, data={**form.fields, **ticked})
-    returned = service.database.records.get_nomination(case)
+    returned = service.database.case_queries.get_nomination(case)
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", build_plain_pdf("mới"))).json()]}
@@ -78,7 +78,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
         f"paper:{kind}": ("x.pdf", build_plain_pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring
     }
     await anonymous_client.post(form.action, data=form.fields, files=files)
-    sent_again = service.database.records.get_nomination(case)
+    sent_again = service.database.case_queries.get_nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
     assert tax in {paper.kind for paper in sent_again.dossier}
 
@@ -86,7 +86,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
 async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(anonymous_client, service):
     cases = [await proposed(anonymous_client, unit, "Phòng dịch") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
-    records = service.database.records
+    queries = service.database.case_queries
 
     async def submit_for_all_cases(act: str, **sent: object) -> None:
         ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
@@ -96,11 +96,11 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
     await submit_for_all_cases("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
     for case in cases:
-        agency_names = [one.agency_name for one in records.get_nomination(case).consultations]
+        agency_names = [one.agency_name for one in queries.get_nomination(case).consultations]
         assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
     page = await open_page(anonymous_client, "/tasks?only=asked")
     assert "Công an tỉnh trả lời (2)" in page.text
     await submit_for_all_cases("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:
-        (left,) = records.get_nomination(case).open_consultations
+        (left,) = queries.get_nomination(case).open_consultations
         assert left.agency_name == "Thanh tra tỉnh"

@@ -24,7 +24,7 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
     def meant(typed: str) -> tuple[str, str]:
         finder = NomineeFinder(
             sqlite_database,
-            sqlite_database.records.get_unit_histories(),
+            sqlite_database.case_queries.get_unit_histories(),
             samples.build_officer(UNIT),
             UNIT,
             {},

@@ -71,7 +71,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
     case = await unit.open_case("/nominations", proposal)
     database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
-    subject = database.records.get_nomination(case).subject_id
+    subject = database.case_queries.get_nomination(case).subject_id
     body = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
@@ -80,13 +80,13 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
     for reader in (unit, office):
         assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
-    assert [who for _, who in database.personal.list_discipline_record_readers(subject)] == ["so-noi-vu"]
+    assert [who for _, who in database.user_data.list_discipline_record_readers(subject)] == ["so-noi-vu"]
     for login, url in {
         "thu-ky": f"/nominations/{case}/eligibility",
         "kiem-toan": f"/documents/{evidence.sha256}",
     }.items():
         assert (await (await sign_in_client(anonymous_client, login)).ask(url)).is_success
-        assert login in dict(map(reversed, database.personal.list_discipline_record_readers(subject)))
+        assert login in dict(map(reversed, database.user_data.list_discipline_record_readers(subject)))
 
 
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
@@ -110,5 +110,5 @@ async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(client_witho
         await (await sign_in_client(client_without_temporal, login)).do("/what-if", params)
     await sign_in(client_without_temporal, "kiem-toan")
     await open_page(client_without_temporal, "/what-if", params | {"judge": "yes"})
-    readers = {who for _, who in sqlite_database.personal.list_discipline_record_readers(unit_id)}
+    readers = {who for _, who in sqlite_database.user_data.list_discipline_record_readers(unit_id)}
     assert readers == {"so-noi-vu", "kiem-toan"}

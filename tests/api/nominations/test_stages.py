@@ -21,7 +21,7 @@ async def test_a_nomination_stops_at_each_stage_from_its_bloc_to_its_award(anony
     bloc, council = ("in_bloc", "in_ballot", "acclaimed"), ("awaiting_council", "in_council")
     for stage in (*bloc, "in_appraisal", *council, "awaiting_decision", "in_signing", "awarded"):
         await advance_nomination(anonymous_client, case_id, stage)
-        assert service.database.records.get_nomination(case_id).stage == stage
+        assert service.database.case_queries.get_nomination(case_id).stage == stage
 
 
 async def test_a_nomination_reaches_the_council_without_a_bloc(anonymous_client):

@@ -75,7 +75,7 @@ async def test_a_member_who_leaves_while_the_vote_is_open_has_no_task_and_no_wri
     }
     assert (await own_province.office.act(f"{sitting}/paper-opinions", opinion)).json()["code"] == "not_a_seat"
     leaver = own_province.database.accounts.get_actor(LEAVER)
-    assert own_province.database.records.list_user_tasks(leaver, datetime.now(UTC)) == ()
+    assert own_province.database.case_queries.list_user_tasks(leaver, datetime.now(UTC)) == ()
 
 
 async def test_verify_reports_a_sitting_that_a_former_member_attended(own_province):
@@ -97,7 +97,7 @@ async def test_a_time_that_recurs_is_announced_again_and_a_lost_notice_is_found_
     assert list_violations(own_province, Invariant.NOTICES_TRUE) == []
 
     database = own_province.database
-    newest = database.records.list_notices(database.accounts.get_actor(LEAVER), datetime.now(UTC)).items[0]
+    newest = database.case_queries.list_notices(database.accounts.get_actor(LEAVER), datetime.now(UTC)).items[0]
     with database.engine.begin() as connection:
         connection.execute(delete(NoticeRow).filter_by(key=newest.key))
     (violation,) = list_violations(own_province, Invariant.NOTICES_TRUE)

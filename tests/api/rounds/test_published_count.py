@@ -30,7 +30,7 @@ async def counted(hall: Hall, client: httpx.AsyncClient) -> None:
         paper = {one.nomination_id: choice for one in hall.ballot.slate}
         await (await sign_in_client(client, voter)).do(f"{hall.ballot_path}/papers", {"choices": paper})
     hall.close()
-    box = hall.database.box
+    box = hall.database.ballot_box
     opened = box.papers(hall.ballot.id)
     votes = [paper.choices for paper in opened.papers]
     tally = tally_ballot(hall.ballot, votes)
@@ -47,9 +47,9 @@ async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(hall,
     assert f"{hall.ballot.id}.count.json" in answer.headers["content-disposition"]
     etag = answer.headers["etag"]
     assert etag == f'"{count_file.hash_count_text(answer.text)}"'
-    entry = hall.database.records.list_chain_entries(f"ballot:{hall.ballot.id}")[-1].entry
+    entry = hall.database.case_queries.list_chain_entries(f"ballot:{hall.ballot.id}")[-1].entry
     assert entry.facts["published"] == etag.strip('"')
-    assert count_file.parse_count_bytes(answer.content) == hall.database.box.published(hall.ballot.id)
+    assert count_file.parse_count_bytes(answer.content) == hall.database.ballot_box.published(hall.ballot.id)
     again = await client.get(answer.url, headers=reader.headers | {"If-None-Match": etag})
     assert (again.status_code, again.content, again.headers["etag"]) == (304, b"", etag)
 

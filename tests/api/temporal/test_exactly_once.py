@@ -60,7 +60,7 @@ async def test_a_paper_sent_again_is_the_same_paper(hall, client):
     assert (first.status_code, again.status_code) == (200, 200)
     assert first.json() == again.json() == (await own(voter, hall))[0]
     assert hall.check_agreement() == 1
-    (opened,) = hall.database.box.papers(hall.ballot.id).papers
+    (opened,) = hall.database.ballot_box.papers(hall.ballot.id).papers
     assert set(opened.choices.values()) == {Choice.YES}
 
 
@@ -177,12 +177,12 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
         "summary": "Hoàn thành nhiệm vụ năm",
         "dossier": await unit.dossier(),
     }
-    records = service.database.records
+    queries = service.database.case_queries
     for path, body in (("/rounds", opening), ("/nominations", proposal)):
         key = make_unique_key()
         receipt = await unit.do(path, body, 201, key=key)
-        written_meanwhile = Mock(wraps=records.find_act_receipt, side_effect=[None, DEFAULT])
-        with patch.object(records, "find_act_receipt", written_meanwhile):
+        written_meanwhile = Mock(wraps=queries.find_act_receipt, side_effect=[None, DEFAULT])
+        with patch.object(queries, "find_act_receipt", written_meanwhile):
             assert await unit.do(path, body, 201, key=key) == receipt
 
 

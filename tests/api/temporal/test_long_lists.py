@@ -140,4 +140,4 @@ async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(se
     monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
     body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": ids}
     assert read_problem(await secretary.act("/sittings", body)) == (503, "unsettled")
-    assert service.database.records.get_nomination(ids[0]).stage == "awaiting_council"
+    assert service.database.case_queries.get_nomination(ids[0]).stage == "awaiting_council"

@@ -37,7 +37,7 @@ async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(serv
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
-    assert service.database.records.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
+    assert service.database.case_queries.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
 
 
 async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_client):
@@ -49,7 +49,7 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_
     assert {one.status_code for one in answers} == {200}, [one.text for one in answers]
     runs = [run async for run in service.client.list_workflows(f"WorkflowId = 'round:{name}'")]
     assert len(runs) == 2  # the one that was ended, and the one that goes on
-    assert len(service.database.records.list_chain_entries(f"round:{name}")) == 2
+    assert len(service.database.case_queries.list_chain_entries(f"round:{name}")) == 2
 
 
 async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, anonymous_client):
@@ -84,14 +84,14 @@ async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_fo
 async def test_a_refusal_based_on_a_stale_state_does_not_count(service, anonymous_client):
     """A case that Temporal rolled back refuses on its old state, and has caught up when read."""
     name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2022)
-    records = service.database.records
+    queries = service.database.case_queries
     request = ExtendScoring(SYSTEM_ACTOR, datetime.now(UTC), "Chờ hai đơn vị")
     sender = ActSender(service.client, service.database, service.app.state.container.repairs)
-    for stage, expected in (("launched", Unsettled), (records.get_round(name).stage.value, WrongStage)):
+    for stage, expected in (("launched", Unsettled), (queries.get_round(name).stage.value, WrongStage)):
         with pytest.raises(expected):
             async with sender.mask_temporary_refusal(SentAct(name, request, "key")):
                 raise WrongStage(stage=stage, act=request.act.value, allowed="")
-    revision = records.get_round(name).revision
+    revision = queries.get_round(name).revision
     for judged, expected in ((revision - 1, Unsettled), (revision, ScoreMissing)):
         refusal = ScoreMissing(units=UNITS[1])
         refusal.revision = judged

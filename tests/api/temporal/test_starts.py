@@ -15,5 +15,5 @@ def test_a_sitting_whose_only_item_was_withdrawn_keeps_its_rules(sqlite_database
     sitting, _ = office.convene("s-1", [case])
     emptied = take_withdrawn_item_off_agenda(sitting, case.id, office.act(SYSTEM_ACTOR, "Rút")).state
     rulebooks = ArchivedRulebooks(load_rule_packs(), sqlite_database.rulebooks)
-    rebuilt = build_workflow_input(emptied, sqlite_database.records, rulebooks, reopens=False)
+    rebuilt = build_workflow_input(emptied, sqlite_database.case_queries, rulebooks, reopens=False)
     assert (emptied.all_items, rebuilt.rulebook.pack_id) == ((), case.pack_id)

@@ -38,7 +38,7 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
         receipt = await back.do("/rounds", opening, 201, key=key)
         # The book alone is enough to answer an act that was done.
         assert await leader.do("/rounds", opening, 201, key=key) == receipt
-    assert len(service.database.records.list_chain_entries(f"round:{build_round_id('kinh-te', 2024)}")) == 1
+    assert len(service.database.case_queries.list_chain_entries(f"round:{build_round_id('kinh-te', 2024)}")) == 1
 
 
 async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_have_followed_it(

@@ -21,7 +21,7 @@ from suyton.domain.ballot.ballot import (
     validate_ballot_paper,
 )
 from suyton.domain.ballot.published import (
-    PublishedPaper,
+    PublishedBallotPaper,
     build_published_count,
     recount_published_votes,
     verify_published_count,
@@ -164,7 +164,7 @@ def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_li
     papers = cast(election, box)
     hashes = tuple(f"{index:064}" for index in range(len(papers)))
     order = tuple(tuple(names) for names in ranking(election))
-    published = build_published_count(box, hashes, tuple(map(PublishedPaper, papers)), (), order)
+    published = build_published_count(box, hashes, tuple(map(PublishedBallotPaper, papers)), (), order)
     assert verify_published_count(published).discrepancies == ()
     assert recount_published_votes(published) == published.tally
     whole = {one.nomination_id for one in box.slate}

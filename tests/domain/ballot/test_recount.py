@@ -8,7 +8,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.ballot.ballot import Candidate, Choice, Voter
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper, is_receipt_published, verify_published_count
+from suyton.domain.ballot.published import (
+    PublishedBallotPaper,
+    PublishedCount,
+    is_receipt_published,
+    verify_published_count,
+)
 from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.terms import Recusal
 from tests.support.counts import CULTURE, FLAG, HEALTH, fake_paper_hash, published, with_votes
@@ -54,7 +59,7 @@ ALTERED: list[tuple[set[str], PublishedCount]] = [
     ({"once"}, replace(TRUE, sealed=(TRUE.sealed[0], *TRUE.sealed[:-1]))),
     ({"sorted"}, replace(TRUE, sealed=TRUE.sealed[::-1])),
     ({"sums"}, replace(TRUE, sealed=("0" * 63, *TRUE.sealed[1:]))),
-    ({"valid"}, replace(TRUE, papers=(PublishedPaper({HEALTH: Choice.YES}), *REST))),
+    ({"valid"}, replace(TRUE, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))),
     ({"valid"}, replace(TRUE, opinions=({**YES_ONCE, "x": Choice.YES},))),
     ({"names_secret"}, replace(TRUE, papers=(replace(FIRST, voter_id="u0"), *REST))),
     ({"names_open"}, in_ballot(secret=False)),
@@ -74,7 +79,7 @@ def test_what_was_altered_is_named(wrong, altered):
 
 
 def test_a_count_that_cannot_be_made_is_not_made():
-    broken = replace(TRUE, papers=(PublishedPaper({HEALTH: Choice.YES}), *REST))
+    broken = replace(TRUE, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))
     assert verify_published_count(broken).lines == ()
 
 
@@ -101,7 +106,7 @@ def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
             if candidate.unit_id == voter.id:
                 del choices[candidate.nomination_id]
         named = (voter.id, voter.name) if not secret else ()
-        papers.append(PublishedPaper(choices, *named))
+        papers.append(PublishedBallotPaper(choices, *named))
     paper_hashes = tuple(sorted(fake_paper_hash(index) for index in range(len(roll))))
     return lay_open(held, paper_hashes, tuple(papers), (), ())
 
@@ -120,7 +125,7 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole():
     held = with_recusal(Recusal.STAYS)
     first, second = held.lines
     whole = with_recusal(Recusal.STAYS, secret=False)
-    nameless = tuple(PublishedPaper(paper.choices) for paper in whole.papers)
+    nameless = tuple(PublishedBallotPaper(paper.choices) for paper in whole.papers)
     assert "cut" in fails(replace(held, lines=(), papers=nameless[2:]))
     assert "cut" in fails(replace(held, papers=nameless[2:]))
     assert "cut" in fails(replace(held, lines=(first,)))
@@ -150,5 +155,5 @@ def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
     was = true.papers[place].choices[HEALTH]
     now = flipped.draw(st.sampled_from([one for one in Choice if one is not was]))
     papers = list(true.papers)
-    papers[place] = PublishedPaper({**papers[place].choices, HEALTH: now})
+    papers[place] = PublishedBallotPaper({**papers[place].choices, HEALTH: now})
     assert HEALTH in fails(replace(true, papers=tuple(papers)))

@@ -15,9 +15,9 @@ from suyton.domain.ballot.ballot import (
     validate_ballot_paper,
 )
 from suyton.domain.ballot.published import (
+    PublishedBallotPaper,
     PublishedCount,
     PublishedLine,
-    PublishedPaper,
     build_published_count,
     explain_tally_arithmetic,
     recount_published_votes,
@@ -95,7 +95,7 @@ def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted():
 
 def publish(ballot_box: Ballot, cast: list[Choices]) -> PublishedCount:
     opened = tuple(
-        PublishedPaper(paper) if ballot_box.secret else PublishedPaper(paper, voter.id, voter.name)
+        PublishedBallotPaper(paper) if ballot_box.secret else PublishedBallotPaper(paper, voter.id, voter.name)
         for paper, voter in zip(cast, ballot_box.roll, strict=False)
     )
     hashes = tuple(f"{index:064}" for index in range(len(cast)))

@@ -13,7 +13,7 @@ from suyton.domain.calendar import deadline_in_working_days, to_local_date
 from suyton.domain.nomination.explanation import (
     STATIONS_BY_STAGE,
     Explanation,
-    StationStanding,
+    StationStatus,
     explain_case_status,
     explain_station_rules,
     find_last_station_stage,
@@ -40,7 +40,7 @@ from tests.domain.nomination.strategies import routes
 from tests.fixtures.province import load_rule_packs
 
 S = NominationStage
-HERE, DONE, TO_COME = StationStanding.HERE, StationStanding.DONE, StationStanding.TO_COME
+HERE, DONE, TO_COME = StationStatus.HERE, StationStatus.DONE, StationStatus.TO_COME
 WORDING = Wording.load()
 HOLD_RULE = Citation("Art. of holds", confirmed=True)
 CONSULTING = Limit(10, Citation("Art. of opinions", confirmed=True))
@@ -58,7 +58,7 @@ def why(case: Nomination, left_at: NominationStage | None = None) -> Explanation
     return explain_case_status(case, BOOK, list_open_tasks(case), NOW, left_at)
 
 
-def standings(found: Explanation) -> list[StationStanding]:
+def standings(found: Explanation) -> list[StationStatus]:
     return [stop.standing for stop in found.route]
 
 
@@ -150,7 +150,7 @@ def test_an_awarded_case_has_walked_its_whole_route():
 
 def test_a_refused_case_ended_where_the_audit_log_says_it_was():
     found = why(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
-    ended, beyond = StationStanding.ENDED_HERE, StationStanding.NOT_REACHED
+    ended, beyond = StationStatus.ENDED_HERE, StationStatus.NOT_REACHED
     assert standings(found) == [DONE, DONE, ended, beyond]
 
 

@@ -57,12 +57,12 @@ def test_every_remedy_is_worded(app):
 async def test_the_page_has_a_line_for_mail(visitor, populated, monkeypatch):
     monkeypatch.setattr("api.services.background.service_health.CACHE_SECONDS", 0)
     await sign_in(visitor, "quan-tri")
-    populated.database.letters.record_outage("ConnectionRefusedError")
+    populated.database.emails.record_outage("ConnectionRefusedError")
     page = (await visitor.get("/condition")).text
     assert "Chưa đặt máy chủ thư" in page
     assert "ConnectionRefusedError" in page
     ready = await visitor.get("/health/ready")
     assert "mail_away" in ready.text
     assert "ConnectionRefusedError" not in ready.text
-    populated.database.letters.end_outage()
+    populated.database.emails.end_outage()
     assert "mail_away" not in (await visitor.get("/health/ready")).text

@@ -124,7 +124,7 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(per
         await asking.get_by_label(office).check()
     await asking.locator("button.main").click()
     await page.wait_for_url("**/provinces/bac-kan")
-    (province,) = sqlite_database.records.list_provinces()
+    (province,) = sqlite_database.case_queries.list_provinces()
     assert province.keyed_roles == (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 
     await page.context.clear_cookies()

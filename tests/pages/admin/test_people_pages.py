@@ -60,7 +60,7 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
 
 async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, populated):
     database = populated.database
-    tasks = database.records.list_user_tasks(database.accounts.get_actor("so-noi-vu"), datetime.now(HANOI))
+    tasks = database.case_queries.list_user_tasks(database.accounts.get_actor("so-noi-vu"), datetime.now(HANOI))
     await sign_in(visitor, "quan-tri")
     page = await visitor.get("/people/so-noi-vu/leaving")
     rows = page.text.partition('<td class="within">')[2].partition("</td>")[0]

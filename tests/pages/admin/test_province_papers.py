@@ -26,7 +26,7 @@ PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
 async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[str]:
     """Serve the pages, rendering decisions with the headings stored in the database."""
     database = populated.database
-    papers = rendered_papers(database.centres.find_province_and_settings)
+    papers = rendered_papers(database.province_settings.find_province_and_settings)
     app = await build_app(database, tmp_path_factory.mktemp("store"), papers)
     async with served(app) as url:
         yield url

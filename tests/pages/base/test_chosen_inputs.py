@@ -67,7 +67,7 @@ class Site:
         return read_problem(await self.act(UNIT, "/nominations", await self.build_proposal(**fields)))[1]
 
     def read(self, case_id):
-        return self.database.records.get_nomination(case_id)
+        return self.database.case_queries.get_nomination(case_id)
 
     def store(self, case, request, key, rulebook=None):
         act, register = request.to_act(key, datetime.now(UTC)), self.database.cases
@@ -159,7 +159,7 @@ async def test_a_list_takes_its_year_from_the_deed(site):
 
 
 async def test_a_person_who_is_named_in_a_round_is_told_that_the_award_needs_none(site):
-    (round_,) = site.database.records.find_rounds_by_id(["2024.vhxh"]).values()
+    (round_,) = site.database.case_queries.find_rounds_by_id(["2024.vhxh"]).values()
     person = {"kind": "merit", "achievement": None, "subject_kind": "individual", "subject_name": "Lô Văn Vòng"}
     assert await site.refuse(**person, round_id=round_.id) == "no_round_needed"
 
@@ -290,7 +290,7 @@ async def test_a_deadline_that_the_previous_release_left_is_reported_until_the_d
 def convene_after_bloc_vote(site, unit_id, bloc_voted_at):
     """Take a case through a bloc's vote from paper to a sitting's agenda."""
     registrar = site.registrar
-    case = registrar.proposed(site.database.records.get_round("2024.vhxh"), unit_id, MERIT)
+    case = registrar.proposed(site.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
     case = registrar.process(case, NominationAct.PLACE_ON_SLATE)
     pass_on_results(registrar, [(case.id, build_paper_result(NominationAct.ACCLAIM, "round:2024.vhxh", bloc_voted_at))])
     case = registrar.appraise(registrar.process(site.read(case.id), NominationAct.REPORT))

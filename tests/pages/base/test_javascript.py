@@ -43,7 +43,7 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
     await form.locator("summary").first.click()
     await reason.fill("Thiếu biên bản")
 
-    case = registrar.database.records.get_nomination(CASE)
+    case = registrar.database.case_queries.get_nomination(CASE)
     registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
     alert = page.locator("live-case").get_by_role("alert")
     await alert.wait_for()
@@ -69,7 +69,7 @@ async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
 @pytest.mark.exhaustive
 @needs_chromium
 async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
-    case = registrar.database.records.get_nomination(CASE)
+    case = registrar.database.case_queries.get_nomination(CASE)
     returned = registrar.moved(
         case, NominationAct.RETURN, registrar.act(registrar.actor("so-noi-vu"), "Thiếu biên bản")
     )
@@ -108,7 +108,7 @@ async def test_nobody_is_notified_of_a_hidden_case(visitor):
 
 async def test_without_script_the_form_says_first_what_happened_meanwhile(registrar, clerk, recorded):
     page = await open_as(clerk, "so-noi-vu", f"/nominations/{CASE}")
-    case = registrar.database.records.get_nomination(CASE)
+    case = registrar.database.case_queries.get_nomination(CASE)
     registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
     typed = {"reason": "Thiếu biên bản"}
     answer = await send(clerk, page.form("return_for_supplement"), typed)

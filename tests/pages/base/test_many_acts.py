@@ -48,7 +48,7 @@ def make_many_acts(*case_ids: str) -> BulkAct:
 
 async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(database):
     fake_acts = FakeActs()
-    doer = BulkActRunner(database.personal)
+    doer = BulkActRunner(database.user_data)
 
     async def doing(case_id: str, key: str) -> Receipt:
         return await fake_acts.perform_act(case_id, key, RETURN)
@@ -56,7 +56,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
     many = make_many_acts(*(f"c{number}" for number in range(30)))
     await doer.start_bulk_act(many, doing)
     await doer.start_bulk_act(many, doing)
-    found = database.personal.get_bulk_act("so-noi-vu", "m1")
+    found = database.user_data.get_bulk_act("so-noi-vu", "m1")
     assert found.refused_case_ids == ("c7",)
     assert found.results["c7"].error == "reason_missing"
     assert (len(found.done_case_ids), found.pending_case_ids) == (29, ())
@@ -65,7 +65,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
     with pytest.raises(IdempotencyKeyReused):
         await doer.start_bulk_act(make_many_acts("c1"), doing)
     with pytest.raises(Unknown):
-        database.personal.get_bulk_act("thu-ky", "m1")
+        database.user_data.get_bulk_act("thu-ky", "m1")
 
 
 async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):

@@ -106,7 +106,7 @@ async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(
     forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
     await sign_in(clerk, "so-noi-vu")
     reviewed = [await review(clerk, "", *form, **typed) for form in forms]
-    populated.sealed(populated.database.records.get_decision("d-8"))
+    populated.sealed(populated.database.case_queries.get_decision("d-8"))
     for outdated in reviewed:
         assert "(đúng)" in await confirm_after_change(clerk, outdated)
 
@@ -154,7 +154,10 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
     ],
 )
 async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
-    caller, revision = await sign_in_client(visitor, login), len(populated.database.records.list_chain_entries(chain))
+    caller, revision = (
+        await sign_in_client(visitor, login),
+        len(populated.database.case_queries.list_chain_entries(chain)),
+    )
     refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
     assert read_problem(refused) == (409, "case_changed")
     await caller.do_twice(f"{path}?expected_revision={revision}", body)
@@ -166,4 +169,4 @@ async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, popul
     reviewed = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
     assert (await send(visitor, reviewed, seen=int(reviewed.value("seen")) - 1)).is_client_error
     assert (await send(visitor, reviewed)).status_code == 303
-    assert populated.database.records.get_exemplar(MODEL).stage == "forgotten"
+    assert populated.database.case_queries.get_exemplar(MODEL).stage == "forgotten"

@@ -26,7 +26,7 @@ async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Res
 @pytest.mark.parametrize("login", [*LOGINS, AWAITED])
 async def test_every_task_leads_to_its_form(visitor, populated, login):
     await sign_in(visitor, login)
-    for task in populated.database.records.list_user_tasks(populated.actor(login), populated.now):
+    for task in populated.database.case_queries.list_user_tasks(populated.actor(login), populated.now):
         url, answer = await followed(visitor, build_task_url(task))
         assert answer.status_code == 200, url
         place = urldefrag(url).fragment

@@ -57,7 +57,7 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall
         assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
     assert hall.check_agreement() == 1
-    (opened,) = hall.database.box.papers(hall.ballot.id).papers
+    (opened,) = hall.database.ballot_box.papers(hall.ballot.id).papers
     assert set(opened.choices.values()) == {"yes"}
 
 

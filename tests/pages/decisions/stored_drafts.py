@@ -27,8 +27,8 @@ FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
 
 def store_draft(registrar, decision_id, people):
     """Store a draft for people of one unit, each given as name, post and citation."""
-    entry = registrar.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
-    like = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    entry = registrar.database.case_queries.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
+    like = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     cases = [
         replace(
             like,

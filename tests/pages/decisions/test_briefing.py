@@ -38,7 +38,7 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
     for text in ("Khối 10/10 đồng ý", "Hội đồng 13/15 đồng ý", "Không ghi nhận điều gì"):
         assert text in words
 
-    ballot_id, now = populated.database.records.get_sitting("s-0").ballot_id, populated.now
+    ballot_id, now = populated.database.case_queries.get_sitting("s-0").ballot_id, populated.now
     count = PaperCount(ballot_id, now, 13, (), PAPER, "thu-ky", "A", now, Role.COUNCIL_SECRETARY, confirmed_by="b")
     change_state(populated, SittingRow, "s-0", paper_counts=(count,))
     for url in ("/signing?decision_id=d-1", "/decisions/d-1"):
@@ -75,8 +75,8 @@ async def test_the_card_shows_what_verify_reports_about_a_case(visitor, populate
 
 
 def test_unusual_facts_are_listed_gravest_first(populated):
-    now, case = populated.now, populated.database.records.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
-    entries = [one.entry for one in populated.database.records.list_chain_entries(case.chain)]
+    now, case = populated.now, populated.database.case_queries.get_nomination(f"2023.vhxh.ban-dan-toc.{MERIT}")
+    entries = [one.entry for one in populated.database.case_queries.list_chain_entries(case.chain)]
     summary = CaseSummary(case.id, case.honoured_name, MERIT, 2023, False, "", "", (), None, None)
     assert list_unusual_facts(case, entries, summary) == ()
 
@@ -128,7 +128,7 @@ async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor,
 
 
 async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_whole_agenda(visitor, populated):
-    case_id = populated.database.records.get_decision("d-1").standing[0].nomination_id
+    case_id = populated.database.case_queries.get_decision("d-1").standing[0].nomination_id
     said = {case_id: "Báo cáo chép lại", "": "Họp quá gấp", "another": "Về người khác"}
     differing = tuple(DifferingOpinion("uy-vien-06", "Lý Đăng", text, populated.now, on) for on, text in said.items())
     change_state(populated, SittingRow, "s-0", differing=differing)
@@ -191,6 +191,6 @@ async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypat
 
 
 async def test_the_card_gives_the_results_in_the_units_own_words(visitor, populated):
-    (recipient,) = populated.database.records.get_decision("d-1").standing
+    (recipient,) = populated.database.case_queries.get_decision("d-1").standing
     change_state(populated, NominationRow, recipient.nomination_id, summary="Thêm 6 xã đạt chuẩn.")
     assert "Thêm 6 xã đạt chuẩn." in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words

@@ -128,7 +128,7 @@ def read_pdf(answer):
 async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, visitor, populated, corrects):
     granted = populated.issued(store_draft(populated, f"d-3{corrects:d}", PEOPLE))
     named = f"{granted.id}-3"
-    case = populated.database.records.get_nomination(named)
+    case = populated.database.case_queries.get_nomination(named)
     in_signing = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=granted.id)
     populated.process(in_signing, NominationAct.AWARD, decision_number=granted.number)
     terms = "Sửa", "pho-chu-tich", granted.id, "Kết luận 12"
@@ -140,7 +140,7 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, v
     request = expected.to_first_request(populated.actor("so-noi-vu"))
     sending = SentAct(f"{granted.id}-change", request, "change")
     change = populated.done(
-        app.state.container.acts.openings._build_amending_decision_case(sending, expected).decision, request
+        app.state.container.acts.opener._build_amending_decision_case(sending, expected).decision, request
     )
     await sign_in(visitor, "so-noi-vu")
     paper = read_pdf(await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True))
@@ -188,6 +188,6 @@ async def test_a_draft_cites_no_years_that_the_appraisal_left_unknown(
     case = office.record_and_reload(Step(step.state, replace(step.entry, facts=facts)))
     office.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s")
     granting = Granting(title="Khen", award_id=MERIT, signer_id="chu-tich", nomination_ids=(case.id,))
-    (recipient,) = app.state.container.acts.openings.preview_decision(request.actor, granting).recipients
+    (recipient,) = app.state.container.acts.opener.preview_decision(request.actor, granting).recipients
     assert ("(2024, 2025)" in recipient.merit) is is_stated
     assert is_stated or recipient.merit == "Đã có thành tích xuất sắc trong công tác năm 2025"

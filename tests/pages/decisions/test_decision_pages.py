@@ -29,7 +29,7 @@ async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, popul
 
 
 async def test_a_draft_that_names_nobody_any_more_can_still_be_read(clerk, populated):
-    draft = populated.database.records.get_decision("d-1")
+    draft = populated.database.case_queries.get_decision("d-1")
     withdrawn = populated.act(SYSTEM_ACTOR, "Đơn vị rút")
     lapsed = populated.record_and_reload(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
     assert lapsed.standing == ()
@@ -52,7 +52,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(clerk, populated):
 async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(clerk, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-10", "d-0", populated.database.cases.load_nominations(names))
-    draft = populated.database.records.get_decision("d-10")
+    draft = populated.database.case_queries.get_decision("d-10")
     granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
     populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
     page = await open_as(clerk, "so-noi-vu", "/decisions/d-10")

@@ -465,7 +465,7 @@ async def test_publishing_is_undone_and_done_again_and_a_model_follows(office, s
     async def where_public():
         file = await office.client.get(f"{API}/published/{lookup_code}/paper")
         listed = lookup_code in (await office.client.get(f"{API}/published")).text
-        linked = lookup_code in repr(site.database.records.get_exemplar(model))
+        linked = lookup_code in repr(site.database.case_queries.get_exemplar(model))
         return file.is_success, listed, linked
 
     assert await where_public() == (True, True, True)

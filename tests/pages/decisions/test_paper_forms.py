@@ -28,7 +28,7 @@ BALLOT = "2024.kinh-te.forms"
 @pytest.fixture(scope="module")
 def populated(populated: Registrar) -> Registrar:
     """With one ballot more: here papers are cast."""
-    populated.database.box.open(_ballot(populated), "open", populated.now)
+    populated.database.ballot_box.open(_ballot(populated), "open", populated.now)
     return populated
 
 
@@ -69,12 +69,12 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     greedy = flags | {f"choice:{unit}.{FLAG}": "yes" for unit in UNITS[:2]}
     refused = await visitor.post(form.action, data=given | greedy | marks)
     assert "chỉ được chọn nhiều nhất 1" in refused.text
-    assert populated.database.box.turnout(BALLOT).cast == 0
+    assert populated.database.ballot_box.turnout(BALLOT).cast == 0
     given |= {"key": read_page(refused.text).form("cast").value("key")}
     answer = await visitor.post(form.action, data=given | flags | marks)
     assert answer.status_code == 303
-    populated.database.box.close(BALLOT, "close", populated.now)
-    (paper,) = populated.database.box.papers(BALLOT).papers
+    populated.database.ballot_box.close(BALLOT, "close", populated.now)
+    (paper,) = populated.database.ballot_box.papers(BALLOT).papers
     marked = [paper.choices[f"{unit}.{MERIT}"] for unit in UNITS]
     assert marked == [Choice.YES, Choice.YES, Choice.NO]
 
@@ -84,22 +84,22 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
     page = "/ballots/2024.kinh-te.b1"
     form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
-    (candidate,) = populated.database.records.get_round("2024.kinh-te").slate
+    (candidate,) = populated.database.case_queries.get_round("2024.kinh-te").slate
     choices = {f"choice:{candidate.nomination_id}": "abstain"}
-    before = populated.database.box.turnout(page.rpartition("/")[2])
+    before = populated.database.ballot_box.turnout(page.rpartition("/")[2])
     answer = await visitor.post(form.action, data=given | choices | {"unread": "yes"})
     assert answer.status_code == 422
     assert "Phiếu chưa vào hòm" in answer.text
     assert answer.text.count("checked") == 1
     assert answer.headers["cache-control"] == "no-store"
-    assert populated.database.box.turnout(page.rpartition("/")[2]) == before
+    assert populated.database.ballot_box.turnout(page.rpartition("/")[2]) == before
 
 
 async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, populated):
     form = (await open_as(visitor, "so-cong-thuong", "/ballots/2024.kinh-te.b1")).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
     answer = await visitor.post(form.action, data=given)
-    (candidate,) = populated.database.records.get_round("2024.kinh-te").slate
+    (candidate,) = populated.database.case_queries.get_round("2024.kinh-te").slate
     assert answer.status_code == 422
     assert f"{candidate.unit_name}: Hãy chọn một ý kiến." in answer.text
     line = f"cast-choice:{candidate.nomination_id}"
@@ -114,7 +114,7 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor):
 
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, recorded):
-    round_ = populated.database.records.get_round("2024.kinh-te")
+    round_ = populated.database.case_queries.get_round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
     populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
@@ -128,7 +128,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(c
 
 
 async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, recorded):
-    meeting = replace(populated.database.records.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
+    meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
     populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):

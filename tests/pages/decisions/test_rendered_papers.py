@@ -118,7 +118,7 @@ async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(v
 async def test_minutes_state_the_figures_of_the_count(visitor, populated):
     await sign_in(visitor, "so-noi-vu")
     pdf_text = text_of((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
-    tally = populated.database.records.get_round(ROUND).tally
+    tally = populated.database.case_queries.get_round(ROUND).tally
     assert tally
     assert f"số phiếu phát ra: {tally.electorate:02}" in pdf_text
     for line in tally.lines:

@@ -39,7 +39,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await confirm(clerk, KEY_PASSWORD)
         await clerk.page.wait_for_url("**/signing/*")
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
-    issued = service_after_story.database.records.find_decisions_by_id([first, last]).values()
+    issued = service_after_story.database.case_queries.find_decisions_by_id([first, last]).values()
     assert {(one.stage, one.is_public) for one in issued} == {(DecisionStage.ISSUED, False)}
 
 

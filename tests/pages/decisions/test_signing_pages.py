@@ -89,7 +89,7 @@ async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypa
 
 
 def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
-    return at.container.records.list_user_tasks(at.actor, at.now)
+    return at.container.case_queries.list_user_tasks(at.actor, at.now)
 
 
 async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says_so(visitor, app):

@@ -42,10 +42,10 @@ async def test_a_draft_is_answered_as_what_there_is_not(visitor):
 
 
 def test_the_repository_itself_gives_no_draft_by_its_code(populated):
-    records = populated.database.records
-    assert records.get_decision("d-1").code == DRAFT
-    assert [records.find_issued_decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]
-    assert records.find_issued_decision_by_code(ISSUED) == records.get_decision("d-0")
+    queries = populated.database.case_queries
+    assert queries.get_decision("d-1").code == DRAFT
+    assert [queries.find_issued_decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]
+    assert queries.find_issued_decision_by_code(ISSUED) == queries.get_decision("d-0")
 
 
 async def test_an_unknown_file_is_reported_as_unknown(visitor):

@@ -85,13 +85,13 @@ async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visit
 async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
     visitor, populated, then, before
 ):
-    today, records = copy(populated), populated.database.records
+    today, queries = copy(populated), populated.database.case_queries
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
-    today.done(records.get_round("2024.vhxh"), scoring)
+    today.done(queries.get_round("2024.vhxh"), scoring)
     longer = ExtendSitting(today.actor("thu-ky"), today.now + timedelta(days=9), "Vắng nhiều")
-    today.done(records.get_sitting("s-1"), longer)
-    today.done(records.get_decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
+    today.done(queries.get_sitting("s-1"), longer)
+    today.done(queries.get_decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
     changed = {"/rounds/2024.vhxh/scores": "88,5", "/sittings/s-1/history": "Vắng nhiều", "/decisions/d-1": "Sai tên"}
 
     await sign_in(visitor, "so-noi-vu")

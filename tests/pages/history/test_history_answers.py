@@ -319,7 +319,7 @@ async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer)
 
 async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
     await sign_in(visitor, "kiem-toan")
-    drafted_in = populated.database.records.get_decision("d-0").dated_on.year
+    drafted_in = populated.database.case_queries.get_decision("d-0").dated_on.year
     found = [
         "/decisions/d-0" in (await open_page(visitor, f"/decisions?year={one}")).links for one in (2023, drafted_in)
     ]

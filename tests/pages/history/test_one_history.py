@@ -28,7 +28,7 @@ async def read_steps(visitor, login, url):
 
 
 async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
-    chain = populated.database.records.list_chain_entries("decision:d-0")
+    chain = populated.database.case_queries.list_chain_entries("decision:d-0")
     at = {one.entry.tag: one.entry.at for one in chain}
     issued_at = at["clerk:decision:issued"]
     signed_at = issued_at - timedelta(minutes=8)

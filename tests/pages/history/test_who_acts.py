@@ -62,7 +62,7 @@ def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(pr
     set_parent(province, OUTSIDER)
     province.done(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))
     set_parent(province, "")
-    notices = province.database.records.list_notices(province.actor(CHILD), province.now).items
+    notices = province.database.case_queries.list_notices(province.actor(CHILD), province.now).items
     assert [one.code for one in notices] == ["parent_removed", "parent_acted", "parent_set"]
     (listed,) = list_exceptions(province, "by_parent")
     assert (listed.details, listed.entry.entry.facts["inherited_from"]) == ({"inherited_from": OUTSIDER}, OUTSIDER)
@@ -72,7 +72,7 @@ def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(pr
 def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(province):
     set_parent(province, OUTSIDER)
     province.database.accounts.add_appointment(MEMBER, Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO, None, CHILD))
-    readers = province.database.personal
+    readers = province.database.user_data
     for login in (CHILD, MEMBER, OUTSIDER):
         log_discipline_read(readers, CHILD, CHILD, province.actor(login), province.now)
     assert {account_id for _, account_id in readers.list_discipline_record_readers(CHILD)} == {MEMBER, OUTSIDER}
@@ -83,7 +83,7 @@ def check_tasks_and_acts_of_parents(registrar):
     case = registrar.proposed(round_, CHILD, FLAG)
     for parent_id, has_say in ((OUTSIDER, True), (MEMBER, False)):
         set_parent(registrar, parent_id)
-        tasks = registrar.database.records.list_user_tasks(registrar.actor(parent_id), registrar.now)
+        tasks = registrar.database.case_queries.list_user_tasks(registrar.actor(parent_id), registrar.now)
         assert any(task.scope_id == CHILD for task in tasks) is has_say
         round_ = registrar.done(round_, SubmitSelfScore(as_in_1_1(registrar, parent_id), CHILD, Decimal(10)))
         assert list_actor_violations(registrar) == ([] if has_say else [("two_accounts", round_.chain)])
@@ -120,7 +120,7 @@ def test_an_act_of_a_former_parent_is_reported(province):
     province.database.units.merge_or_dissolve(CHILD, ending, act.actor, act.key, act.at)
     province.done(case, Withdraw(province.actor(MEMBER), "Rút"))
     assert list_actor_violations(province) == []
-    withdrawn = province.database.records.get_nomination(case.id)
+    withdrawn = province.database.case_queries.get_nomination(case.id)
     province.moved(withdrawn, NominationAct.PROPOSE, province.act(as_in_1_1(province, OUTSIDER)))
     assert list_actor_violations(province) == [("visibility", case.chain)]
 
@@ -136,7 +136,7 @@ def test_a_role_gained_through_a_parent_is_reported_even_after_the_parent_is_rem
 
 
 def test_a_count_that_its_authors_substitute_confirmed_is_reported(registrar):
-    case = registrar.database.records.get_nomination("2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
+    case = registrar.database.case_queries.get_nomination("2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
     sitting, _ = registrar.convene("s-paper", [registrar.appraise(case)])
     secretary, present = registrar.actor("thu-ky"), tuple(seat.account_id for seat in sitting.voting)
     votes = (PaperVotes(case.id, sitting.members),)
@@ -149,8 +149,8 @@ def test_a_count_that_its_authors_substitute_confirmed_is_reported(registrar):
 
 async def test_the_history_and_the_notices_name_the_parent(visitor, populated):
     set_parent(populated, OUTSIDER)
-    case = populated.proposed(populated.database.records.get_round("2023.vhxh"), CHILD, FLAG)
+    case = populated.proposed(populated.database.case_queries.get_round("2023.vhxh"), CHILD, FLAG)
     populated.done(case, Withdraw(populated.actor(OUTSIDER), "Rút"))
-    parent = populated.database.records.get_unit(OUTSIDER).name
+    parent = populated.database.case_queries.get_unit(OUTSIDER).name
     assert f"thuộc đơn vị cấp trên {parent}" in (await open_as(visitor, CHILD, f"/nominations/{case.id}/history")).words
     assert f"thuộc {parent} đã làm thay" in (await visitor.get("/notices")).text

@@ -62,9 +62,9 @@ async def test_only_the_central_bodies_see_who_chaired_the_council(visitor):
 
 def test_a_council_member_is_not_said_to_vote_on_their_own_behalf(populated):
     database = populated.database
-    names = DisplayNames(database.records, database.accounts, populated.now.date())
+    names = DisplayNames(database.case_queries, database.accounts, populated.now.date())
     actors = ActorFormatter(Wording.load(), "en", names)
-    vote = database.records.list_audit_entries(HistoryFilter(tag=CAST_TAG, role="unit_officer")).items[0]
+    vote = database.case_queries.list_audit_entries(HistoryFilter(tag=CAST_TAG, role="unit_officer")).items[0]
     assert ", on behalf of " in actors.format_name_and_capacity(vote)
     member = replace(vote.entry, role="council_member", account_id="uy-vien-02", on_behalf_of="uy-vien-02")
     assert actors.format_name_and_capacity(replace(vote, entry=member)) == member.account_name
@@ -73,8 +73,8 @@ def test_a_council_member_is_not_said_to_vote_on_their_own_behalf(populated):
 
 
 def test_a_page_of_lines_costs_one_question_more(populated):
-    records = populated.database.records
+    queries = populated.database.case_queries
     with sent_to(populated.database.engine) as sent:
-        lines = records.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items
+        lines = queries.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items
     assert len([one for one in lines if one.caused_by]) > 20
     assert len(sent) == 2

@@ -133,7 +133,7 @@ async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(
 async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     await visitor.get("/notices")
-    case = populated.database.records.get_nomination(FLAG_OF_UNIT)
+    case = populated.database.case_queries.get_nomination(FLAG_OF_UNIT)
     replace(populated, now=datetime.now(UTC)).send_notice(case, "nomination_returned", reason="Thiếu chữ ký")
     assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text
     assert 'class="new"' in (await visitor.get("/notices")).text
@@ -143,7 +143,7 @@ async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
 
 async def test_new_notices_are_marked_on_the_second_page_too(visitor, populated):
     await open_as(visitor, "ban-dan-toc", "/notices")
-    case = populated.database.records.get_nomination(FLAG_OF_UNIT)
+    case = populated.database.case_queries.get_nomination(FLAG_OF_UNIT)
     later = replace(populated, now=datetime.now(UTC))
     for _ in range(54):
         later.send_notice(case, "nomination_returned", reason="Thiếu dấu")
@@ -153,14 +153,16 @@ async def test_new_notices_are_marked_on_the_second_page_too(visitor, populated)
 
 
 async def test_a_units_home_names_the_day_by_which_a_step_is_due(visitor, populated):
-    due_at = populated.database.records.list_case_tasks(f"nomination:{WAITS_FOR_OFFICE}")[0].until.astimezone(HANOI)
+    due_at = populated.database.case_queries.list_case_tasks(f"nomination:{WAITS_FOR_OFFICE}")[0].until.astimezone(
+        HANOI
+    )
     words = (await open_as(visitor, "so-van-hoa", "/tasks")).words
     assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)
 
 
 async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
     """It is listed last and says who is awaited, also as a task in the API."""
-    case = populated.database.records.get_nomination(WAITS_FOR_OFFICE)
+    case = populated.database.case_queries.get_nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.done(case, asking)
     page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words
@@ -172,10 +174,10 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
 
 
 async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, registrar):
-    records, secretary = registrar.database.records, registrar.actor("thu-ky")
-    sitting = next(one for one in records.list_open_sittings(EVERYTHING) if one.stage == "convened")
+    queries, secretary = registrar.database.case_queries, registrar.actor("thu-ky")
+    sitting = next(one for one in queries.list_open_sittings(EVERYTHING) if one.stage == "convened")
     for days_before, has_task in ((2, False), (0, True)):
-        tasks = records.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))
+        tasks = queries.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))
         assert (sitting.chain in {one.subject for one in tasks}) is has_task
     assert f"/sittings/{sitting.id}" in (await open_as(visitor, "thu-ky", "/tasks")).links
 

@@ -56,7 +56,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     assert "2 of 1 used" in str(preview["changes"])
     await officer.do("/lists/proposals", body | {"allowance_reason": "Chống dịch"})
 
-    cases = populated.database.records.list_nominations(NominationFilter(text="kim van")).items
+    cases = populated.database.case_queries.list_nominations(NominationFilter(text="kim van")).items
     draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
     first, second = load_briefings(populated.database, app.state.container.rulebooks, build_auditor(), [draft])[
         "d-9"

@@ -173,7 +173,7 @@ async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(v
 
 
 async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(visitor, populated):
-    case = populated.proposed(populated.database.records.get_round("2024.vhxh"), "so-y-te", MERIT)
+    case = populated.proposed(populated.database.case_queries.get_round("2024.vhxh"), "so-y-te", MERIT)
     asked = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))
     populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", asked))
     url = f"/nominations/{case.id}"

@@ -53,7 +53,7 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
     scan.seek(0)
     paper = app.state.container.store.put(scan, "image/jpeg", "anh.jpg", "other")
     officer = populated.actor("ban-dan-toc").account_id
-    populated.database.handed_in.record_upload(paper, officer, "ảnh.jpg", populated.now)
+    populated.database.uploads.record_upload(paper, officer, "ảnh.jpg", populated.now)
     await sign_in(visitor, "ban-dan-toc")
     seen = await visitor.get(f"/papers/{paper.sha256}?page=1")
     assert seen.headers["content-type"] == "image/png"
@@ -74,7 +74,7 @@ async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, ap
     def refuse(*_: object) -> None:
         raise SignUnprintable(sign="🎉")
 
-    monkeypatch.setattr(app.state.container.papers.renderer, "render", refuse)
+    monkeypatch.setattr(app.state.container.paper_sources.renderer, "render", refuse)
     page = await text(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
     assert "Không in được ký tự “🎉”" in page
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"

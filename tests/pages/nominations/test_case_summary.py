@@ -43,7 +43,7 @@ UNCLEAR = "kết quả xếp loại năm 2022"
 
 def load_summary(app, case):
     container = app.state.container
-    return load_case_summaries(container.records, container.rulebooks, EVERYTHING, [case])[case.id]
+    return load_case_summaries(container.case_queries, container.rulebooks, EVERYTHING, [case])[case.id]
 
 
 def read_cover_page(app, case):
@@ -63,13 +63,13 @@ def passed_with_an_unclear_rating(populated):
 
 @pytest.fixture(scope="module", autouse=True)
 def awarded_with_a_prize(populated):
-    (recipient,) = populated.database.records.get_decision("d-0").recipients
+    (recipient,) = populated.database.case_queries.get_decision("d-0").recipients
     change_state(populated, DecisionRow, "d-0", recipients=(replace(recipient, prize_vnd=PRIZE),), total_vnd=PRIZE)
 
 
 async def test_an_award_is_the_same_on_its_page_in_the_answer_and_in_the_case_file(visitor, app, populated):
-    decision = populated.database.records.get_decision("d-0")
-    counted = populated.database.records.list_chain_entries("ballot:2023.vhxh.b1")[-1].entry.at
+    decision = populated.database.case_queries.get_decision("d-0")
+    counted = populated.database.case_queries.list_chain_entries("ballot:2023.vhxh.b1")[-1].entry.at
     facts = (
         f"10/10 đồng ý · kiểm phiếu ngày {counted.astimezone(HANOI):%d/%m/%Y}",
         "13/15 đồng ý, 2 không bỏ phiếu",
@@ -81,7 +81,7 @@ async def test_an_award_is_the_same_on_its_page_in_the_answer_and_in_the_case_fi
     urls = f"/nominations/{AWARDED}", ANSWER.format("ban-dan-toc")
     for text in (
         *[(await open_as(visitor, "kiem-toan", url)).words for url in urls],
-        read_cover_page(app, populated.database.records.get_nomination(AWARDED)),
+        read_cover_page(app, populated.database.case_queries.get_nomination(AWARDED)),
     ):
         assert [one for one in facts if one not in text] == []
 
@@ -98,7 +98,7 @@ async def test_the_signer_reads_the_same_votes_and_unclear_conditions_as_the_aud
 
 
 async def test_the_councils_ballot_names_the_unclear_conditions(visitor, populated):
-    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     words = (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
     assert f"Chưa có căn cứ khi thẩm định: {UNCLEAR}" in words
     assert "khối 10/10 đồng ý" in words
@@ -113,18 +113,18 @@ async def test_a_unit_sees_no_council_vote_and_no_other_units_conditions(visitor
 
 
 async def test_a_vote_accounts_for_every_member(app, populated):
-    votes = load_summary(app, populated.database.records.get_nomination(AWARDED)).votes
+    votes = load_summary(app, populated.database.case_queries.get_nomination(AWARDED)).votes
     assert [one.yes + one.no + one.abstain + one.recused + one.not_cast for one in votes] == [10, 15]
 
 
 async def test_a_pass_that_was_undone_is_not_shown(app, populated):
-    case = populated.database.records.get_nomination(ON_BALLOT)
+    case = populated.database.case_queries.get_nomination(ON_BALLOT)
     assert load_summary(app, case).unclear
     assert load_summary(app, replace(case, stage=NominationStage.IN_APPRAISAL)).unclear is None
 
 
 async def test_a_vote_before_a_return_is_marked(app, populated):
-    case = populated.database.records.get_nomination(TO_SIGN)
+    case = populated.database.case_queries.get_nomination(TO_SIGN)
     returned = replace(case, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_APPRAISAL)
     assert [[vote.is_superseded for vote in load_summary(app, one).votes] for one in (case, returned)] == [
         [False, False],
@@ -133,7 +133,7 @@ async def test_a_vote_before_a_return_is_marked(app, populated):
 
 
 async def test_the_ballot_shows_the_units_own_summary(visitor, populated):
-    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     assert (
         "Dẫn đầu phong trào thi đua của khối." in (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
     )
@@ -145,30 +145,30 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
     measure = Discipline("warning", date(2023, 6, 1))
     records.declare("ban-dan-toc", "f-warning", measure, PAPER, office, "declare-warning", populated.now)
     records.confirm("ban-dan-toc", "f-warning", office, "confirm-warning", populated.now)
-    ballot_id = populated.database.records.get_sitting("s-1").ballot_id
+    ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     for url in (f"/ballots/{ballot_id}", f"/nominations/{ON_BALLOT}"):
         assert "Điểm cần cân nhắc" in (await open_as(visitor, "uy-vien-01", url)).words, url
     assert "Điểm cần cân nhắc" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
 
 
 async def test_a_decisions_cover_page_sums_it_up(app, populated):
-    cover = read_cover_page(app, populated.database.records.get_decision("d-0"))
+    cover = read_cover_page(app, populated.database.case_queries.get_decision("d-0"))
     assert [
         one for one in ("01/QĐ-UBND ngày", "Ban Dân tộc", "Vi Thị Hoài An", PRINTED_PRIZE) if one not in cover
     ] == []
 
 
 async def test_a_signed_decision_is_not_said_to_await_its_signature(visitor, populated):
-    populated.signed(populated.database.records.get_decision("d-1"))
+    populated.signed(populated.database.case_queries.get_decision("d-1"))
     words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]
     assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang trình ký" in words) == (True, True, False)
 
 
 async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app, populated):
-    records = populated.database.records
-    case = records.get_nomination(AWARDED)
+    queries = populated.database.case_queries
+    case = queries.get_nomination(AWARDED)
     details = {AWARDED: CorrectedDetails(merit="Đã cứu ba người")}
-    recipients = build_change_recipients(records.get_decision("d-0"), (case,), {}, details)
+    recipients = build_change_recipients(queries.get_decision("d-0"), (case,), {}, details)
     terms = {"explanation": "Sai", "published_at": None}
     draft = populated.changing("d-21", "d-0", (case,), {}, kind=DecisionKind.CORRECT, recipients=recipients, **terms)
     correction = populated.issued(draft)
@@ -199,7 +199,7 @@ async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):
 
 
 async def test_an_ended_sitting_marks_who_cast_no_vote_and_calls_its_time_planned(visitor, populated):
-    sitting = populated.database.records.get_sitting("s-0")
+    sitting = populated.database.case_queries.get_sitting("s-0")
     with unguarded(populated.database) as connection:
         roll = update(RollRow).where(RollRow.ballot_id == sitting.ballot_id, RollRow.voter_id != "uy-vien-03")
         connection.execute(roll.values(has_voted=True))

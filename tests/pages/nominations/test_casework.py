@@ -42,7 +42,9 @@ async def list_ids(caller, whose):
 
 
 def list_notice_codes(registrar, login):
-    notices = registrar.database.records.list_notices(registrar.actor(login), registrar.now + timedelta(days=1)).items
+    notices = registrar.database.case_queries.list_notices(
+        registrar.actor(login), registrar.now + timedelta(days=1)
+    ).items
     return [one.code for one in notices if one.code.startswith("dossier_")]
 
 
@@ -63,7 +65,7 @@ async def test_a_dossier_is_given_taken_over_and_released(registrar, office, col
     assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
     # Stale forms and undo go by the case's own revision and entries.
     assert (await office.read(CASE), await office.read(f"{CASE}/history")) == before
-    assert list(registrar.database.records.find_broken_audit_links()) == []
+    assert list(registrar.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_only_officers_give_and_get_open_dossiers(client, registrar, office):
@@ -108,7 +110,7 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     page = await open_as(client, "so-noi-vu", CASE)
     for _ in range(2):
         assert (await send(client, page.form("take_dossier"), {})).status_code == 303
-    assert len(registrar.database.records.list_chain_entries(f"casework:{ID}")) == 1
+    assert len(registrar.database.case_queries.list_chain_entries(f"casework:{ID}")) == 1
     assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
     assert "Người thụ lý: " in (await open_page(client, "/tasks")).words
     lists = ("/tasks?only=named", "/nominations?officer=mine", "/tasks?only=unassigned")

@@ -32,7 +32,7 @@ def propose(registrar, unit, year, summary, *papers):
 
 
 def list_copies(registrar, case):
-    found = registrar.database.copies.list_possible_copies(case, EVERYTHING)
+    found = registrar.database.duplicate_dossiers.list_possible_copies(case, EVERYTHING)
     return {(one.case.unit_id, one.case.year, one.has_same_report, one.has_same_summary) for one in found}
 
 

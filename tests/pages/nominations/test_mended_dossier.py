@@ -27,7 +27,7 @@ def files(app):
 
 def send_again(registrar, unit_id, *dossiers):
     """Have a case of the unit returned and sent again once for each dossier."""
-    case = registrar.proposed(registrar.database.records.get_round("2024.vhxh"), unit_id, MERIT)
+    case = registrar.proposed(registrar.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
     for papers in dossiers:
         case = registrar.done(case, ReturnForSupplement(registrar.actor("pho-khoi"), "Thiếu số liệu", (REPORT,)))
         case = registrar.done(case, Resubmit(registrar.actor(unit_id), dossier=papers, remark="Đã thêm số liệu"))
@@ -35,7 +35,7 @@ def send_again(registrar, unit_id, *dossiers):
 
 
 def list_versions(registrar, case, files):
-    versions = sort_dossier_versions(case, registrar.database.records.list_chain_entries(case.chain))
+    versions = sort_dossier_versions(case, registrar.database.case_queries.list_chain_entries(case.chain))
     return [[name for name, file in files.items() if file in some] for some in (versions.current, versions.replaced)]
 
 
@@ -65,13 +65,13 @@ async def test_a_replaced_file_that_version_1_1_attached_again_stays_replaced(po
 
 async def test_the_blocs_paper_is_never_the_units_new_one(populated, files):
     case = send_again(populated, "so-thong-tin", (files["letter"],), (files["old"], files["letter"]))
-    proposed, returned, by_bloc, *later = populated.database.records.list_chain_entries(case.chain)
+    proposed, returned, by_bloc, *later = populated.database.case_queries.list_chain_entries(case.chain)
     by_bloc = replace(by_bloc, entry=replace(by_bloc.entry, tag="bloc:nomination:reported"))
-    assert sort_dossier_versions(case, [proposed, returned, by_bloc, *later]).mending.new_papers == (files["old"],)
+    assert sort_dossier_versions(case, [proposed, returned, by_bloc, *later]).last_return.new_papers == (files["old"],)
 
 
 async def test_a_reworded_summary_is_pointed_out(visitor, populated):
-    case = populated.proposed(populated.database.records.get_round("2024.vhxh"), "bao-hiem", MERIT)
+    case = populated.proposed(populated.database.case_queries.get_round("2024.vhxh"), "bao-hiem", MERIT)
     case = populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu"))
     populated.done(case, Resubmit(populated.actor("bao-hiem"), summary="Giúp 200 trẻ em."))
     words = (await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")).words

@@ -16,7 +16,7 @@ OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
 async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(populated, visitor):
-    case, office = populated.database.records.get_nomination(CASE), populated.actor("so-noi-vu")
+    case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
     with_publication = replace(case, publication=Publication(30))
     published = populated.done(with_publication, InviteObjections(office))

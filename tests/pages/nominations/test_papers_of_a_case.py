@@ -22,7 +22,7 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor
     await sign_in(visitor, "kiem-toan")
     rendered = pypdf.PdfReader(io.BytesIO((await visitor.get(REPORT)).content))
     assert "01/QĐ-UBND" not in " ".join(page.extract_text() for page in rendered.pages)
-    proposed_at = populated.database.records.get_nomination(AWARDED).proposed_at
+    proposed_at = populated.database.case_queries.get_nomination(AWARDED).proposed_at
     assert proposed_at is not None
     assert rendered.metadata is not None
     assert rendered.metadata.creation_date == proposed_at.replace(microsecond=0)
@@ -30,9 +30,9 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor
 
 async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
     sentence = "Đã vận động 120 hộ dân hiến đất làm đường."
-    store, records = app.state.container.store, populated.database.records
+    store, queries = app.state.container.store, populated.database.case_queries
     report = store.put(io.BytesIO(sentence.encode()), "text/plain", "bao-cao.txt", "achievement_report")
-    returned = records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    returned = queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = populated.act(populated.actor("so-y-te"), "", report)
     dossier = (*returned.dossier, report)
     populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
@@ -43,7 +43,10 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
 
 
 async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
-    store, case = app.state.container.store, populated.database.records.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}")
+    store, case = (
+        app.state.container.store,
+        populated.database.case_queries.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}"),
+    )
     pages = [store.put(io.BytesIO(text), "text/plain", "trang.txt", "submission_letter") for text in (b"mot", b"hai")]
     returned = populated.moved(case, NominationAct.RETURN, populated.act(populated.actor("so-noi-vu"), "Thiếu"))
     sent = populated.act(populated.actor("so-van-hoa"), "", *pages)
@@ -56,7 +59,7 @@ async def open_uploaded_report(registrar, folder, content, media_type):
     """Open a case whose unit has just sent this file as its report."""
     app = await build_app(registrar.database, folder)
     report = app.state.container.store.put(io.BytesIO(content), media_type, "bao-cao", "achievement_report")
-    returned = registrar.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    returned = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = registrar.act(registrar.actor("so-y-te"), "", report)
     registrar.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, report))
     async with visit(app) as visitor:

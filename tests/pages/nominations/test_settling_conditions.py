@@ -92,7 +92,7 @@ async def test_a_share_is_entered_in_the_pass_form(visitor, populated, passes):
         "stage": NominationStage.NEW,
         "revision": 0,
     }
-    stored = populated.database.records.get_nomination(CASE.rpartition("/")[2])
+    stored = populated.database.case_queries.get_nomination(CASE.rpartition("/")[2])
     draft = replace(stored, round_id="", route=(Station.APPRAISAL, Station.DECISION), **collective)
     populated.moved(draft, NominationAct.PROPOSE, populated.act(populated.actor("so-van-hoa"), "", PAPER))
     page, name = await open_as(visitor, "so-noi-vu", "/nominations/team-1"), "fact:share:task_completed:2023:value"
@@ -117,7 +117,7 @@ async def test_a_contrary_declaration_is_shown_and_not_overridden(visitor, popul
 
 async def test_a_click_on_a_page_from_before_a_mending_confirms_nothing(visitor, populated):
     _, fields = await tick_first_condition(visitor)
-    case = populated.database.records.get_nomination(CASE.rpartition("/")[2])
+    case = populated.database.case_queries.get_nomination(CASE.rpartition("/")[2])
     case = populated.done(case, ReturnForSupplement(populated.actor("so-noi-vu"), "Thiếu số liệu"))
     populated.done(case, Resubmit(populated.actor("so-van-hoa"), remark="Đã sửa"))
     before = populated.database.subject_records.file("so-van-hoa").facts

@@ -50,7 +50,7 @@ async def query_api(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
 
 
 async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(visitor, populated):
-    before = populated.database.records.count_audit_chains()
+    before = populated.database.case_queries.count_audit_chains()
     found = (await query_api(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
     assert found["pack_id"] == load_rule_packs().select_rulebook_for_year(2024).pack_id
@@ -58,7 +58,7 @@ async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_pa
     assert [stop["station"] for stop in found["route"]][-1] == "decision"
     assert "achievement_report" in found["papers"]
     assert found["cut_off"]["code"].startswith("cut_off")
-    assert populated.database.records.count_audit_chains() == before
+    assert populated.database.case_queries.count_audit_chains() == before
 
 
 async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(visitor):

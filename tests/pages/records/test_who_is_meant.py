@@ -47,7 +47,7 @@ class Office:
     async def propose(self, client, deed="Cứu người", **fields):
         answer = await self.send(client, deed, **fields)
         assert answer.status_code == 201, answer.text
-        return self.database.records.get_nomination(answer.json()["chain"].removeprefix("nomination:"))
+        return self.database.case_queries.get_nomination(answer.json()["chain"].removeprefix("nomination:"))
 
     async def confirm_rating(self, subject_id, year):
         url = f"/subjects/{subject_id}"

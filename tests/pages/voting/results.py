@@ -9,7 +9,7 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 def pass_on_results(registrar, acts):
     for nomination_id, list_act in acts:
         case, act = (
-            registrar.database.records.get_nomination(nomination_id),
+            registrar.database.case_queries.get_nomination(nomination_id),
             registrar.act(SYSTEM_ACTOR, list_act.reason),
         )
         registrar.record_and_reload(

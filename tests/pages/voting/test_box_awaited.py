@@ -13,12 +13,12 @@ pytestmark = pytest.mark.slow
 
 
 def of_a_bloc(registrar):
-    round_ = replace(registrar.database.records.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
+    round_ = replace(registrar.database.case_queries.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
     return registrar.done(round_, ExtendBallot(registrar.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
 
 
 def of_the_council(registrar):
-    sitting = registrar.database.records.get_sitting("s-4")
+    sitting = registrar.database.case_queries.get_sitting("s-4")
     item = OpenItem(registrar.actor("thu-ky"), sitting.agenda[0].nomination_id)
     return registrar.done(sitting, item), "pho-chu-tich"
 

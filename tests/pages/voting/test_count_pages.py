@@ -19,13 +19,13 @@ COUNT = f"/ballots/{BALLOT}/count"
 
 
 def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
-    entries = populated.database.records.list_chain_entries(f"ballot:{ballot_id}")
+    entries = populated.database.case_queries.list_chain_entries(f"ballot:{ballot_id}")
     return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
 
 
 async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(visitor, populated):
     page = (await open_as(visitor, "ban-dan-toc", COUNT)).words
-    published = populated.database.box.published(BALLOT)
+    published = populated.database.ballot_box.published(BALLOT)
     voters = len(published.ballot.roll)
     assert f"{voters} đồng ý + 0 không đồng ý + 0 không có ý kiến + 0 không bỏ phiếu" in page
     assert f"Các phiếu đã mở ({voters})" in page

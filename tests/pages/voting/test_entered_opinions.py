@@ -17,7 +17,7 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, r
     assert "remove_opinion" not in page.acts
     assert "đã rút" not in page.text
     entry = RecordOpinion(secretary, member, {}, build_document("written_opinion"), rest=Choice.YES)
-    populated.done(populated.database.records.get_sitting("s-1"), entry)
+    populated.done(populated.database.case_queries.get_sitting("s-1"), entry)
 
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     await send(clerk, page.form("remove_opinion"), {"member_id": member, "reason": "Ghi nhầm"})

@@ -40,7 +40,7 @@ SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application
 
 
 async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(clerk, populated, recorded):
-    case = populated.appraise(populated.database.records.get_nomination(IN_APPRAISAL))
+    case = populated.appraise(populated.database.case_queries.get_nomination(IN_APPRAISAL))
     (sitting, _), url = populated.convene("s-paper", [case]), "/sittings/s-paper"
     form = (await open_as(clerk, "thu-ky", f"{url}/paper-count")).form("enter_paper_count")
     typed = {f"yes:{item.nomination_id}": str(sitting.members) for item in sitting.agenda}
@@ -67,7 +67,7 @@ async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(
 
 async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visitor, populated):
     leader, url = populated.actor("pho-khoi"), "/rounds/2024.vhxh"
-    round_ = populated.scored(populated.database.records.get_round("2024.vhxh"), "pho-khoi")
+    round_ = populated.scored(populated.database.case_queries.get_round("2024.vhxh"), "pho-khoi")
     case, units = populated.proposed(round_, "so-van-hoa", MERIT), len(round_.scores)
     assert "enter_paper_count" in (await open_as(visitor, "pho-khoi", f"{url}/paper-count")).acts
     votes = (PaperVotes(case.id, units),)
@@ -97,8 +97,8 @@ async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(clerk):
 
 
 def store_appraised(registrar, case_id, unit_name):
-    like = registrar.database.records.get_nomination(IN_APPRAISAL)
-    entry = registrar.database.records.list_chain_entries(like.chain)[0].entry
+    like = registrar.database.case_queries.get_nomination(IN_APPRAISAL)
+    entry = registrar.database.case_queries.list_chain_entries(like.chain)[0].entry
     case = replace(like, id=case_id, revision=1, unit_name=unit_name, last_act=None, rewards_year=False)
     case = replace(case, stage=NominationStage.AWAITING_COUNCIL, sitting_id="")
     return registrar.record_and_reload(Step(case, replace(entry, chain=case.chain)))
@@ -122,19 +122,19 @@ def recommend_on_paper(registrar, sitting_id, cases):
 
 
 def annul(registrar, nomination_id):
-    case = registrar.database.records.get_nomination(nomination_id)
+    case = registrar.database.case_queries.get_nomination(nomination_id)
     return registrar.done(case, AnnulPaperVote(registrar.actor("so-noi-vu"), "Nhập nhầm"))
 
 
 def list_results(registrar, sitting_id):
-    sitting = get_visible_sitting(registrar.database.records, EVERYTHING, sitting_id)
+    sitting = get_visible_sitting(registrar.database.case_queries, EVERYTHING, sitting_id)
     return [line.result for line in sitting.tally.lines]
 
 
 async def test_an_annulled_result_is_marked_on_its_sitting_and_left_out_of_the_submission(visitor, populated):
     kept, wrong = store_appraised(populated, "kept", "Sở Văn hóa"), store_appraised(populated, "wrong", "Sở Nhập Nhầm")
     recommend_on_paper(populated, "s-first", [kept, wrong])
-    before = populated.database.records.get_nomination(wrong.id)
+    before = populated.database.case_queries.get_nomination(wrong.id)
     annulled = annul(populated, wrong.id)
     assert list_results(populated, "s-first") == ["carried", "annulled"]
     populated.done(annulled, TakeBack(populated.actor("so-noi-vu"), before=before))

@@ -31,7 +31,7 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
 async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
     proposed = samples.proposed(CHECKED)
     case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
-    rules = populated.database.records.get_round(ROUND)
+    rules = populated.database.case_queries.get_round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.cases.record_nomination(replace(proposed, state=case))
     text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text

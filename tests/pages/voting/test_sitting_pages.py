@@ -58,7 +58,7 @@ async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(clerk):
 
 
 async def test_a_sitting_is_named_by_its_subject(visitor, populated):
-    (item,) = populated.database.records.get_sitting("s-3").agenda
+    (item,) = populated.database.case_queries.get_sitting("s-3").agenda
     await sign_in(visitor, "thu-ky")
     assert re.search(f"<h1>[^<]*{item.unit_name}</h1>", (await visitor.get("/sittings/s-3")).text)
     for url, fragment in (("/tasks", ""), ("/tasks", "#record_presence"), ("/sittings", "")):
@@ -78,7 +78,7 @@ async def test_a_sitting_is_called_by_one_press(clerk, recorded, asked):
 
 async def test_what_is_held_is_not_offered(clerk, populated):
     await sign_in(clerk, "thu-ky")
-    office, case = populated.actor("so-noi-vu"), populated.database.records.get_nomination(WAITING)
+    office, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
     held = populated.done(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
     assert WAITING not in (await clerk.get("/sittings/new")).text
     populated.done(held, CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
@@ -94,7 +94,7 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
 
 
 async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
-    meeting, waits = populated.database.records.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
+    meeting, waits = populated.database.case_queries.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
     assert waits not in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     populated.cast(meeting.ballot_id, meeting.agenda, meeting.present)
     assert waits in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
@@ -102,14 +102,14 @@ async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
 
 async def test_a_task_at_a_sitting_says_which_one(populated):
     """Two sittings of one council are told apart by when they meet."""
-    meeting = populated.database.records.get_sitting("s-3")
-    (task,) = populated.database.records.list_case_tasks(meeting.chain)
+    meeting = populated.database.case_queries.get_sitting("s-3")
+    (task,) = populated.database.case_queries.list_case_tasks(meeting.chain)
     assert task.title == meeting.name
     assert meeting.council_name in meeting.name != meeting.council_name
 
 
 async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, populated):
-    meeting = populated.database.records.get_sitting("s-3")
+    meeting = populated.database.case_queries.get_sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.done(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
     page = await open_as(visitor, "thu-ky", "/sittings/s-3")
@@ -126,13 +126,13 @@ async def test_the_confirmation_of_a_cancellation_says_which_sitting(clerk):
 
 
 async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, populated):
-    (line, *_) = populated.database.records.get_sitting("s-2").tally.lines
+    (line, *_) = populated.database.case_queries.get_sitting("s-2").tally.lines
     words = (await open_as(visitor, "thu-ky", "/sittings/s-2/wall")).words
     assert re.search(f"{line.unit_name} Bằng khen {line.yes}/15", words)
 
 
 async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(registrar, tmp_path):
-    meeting = registrar.attended(registrar.database.records.get_sitting("s-3"))
+    meeting = registrar.attended(registrar.database.case_queries.get_sitting("s-3"))
     registrar.box_opened(meeting)
     async with visit(await build_app(registrar.database, tmp_path)) as visitor:
         before = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts

@@ -36,7 +36,7 @@ def voided(registrar: Registrar, round_: BlocRound) -> BlocRound:
 
 async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, recorded):
     registrar, leader = populated, populated.actor("so-tai-chinh")
-    round_ = registrar.database.records.get_round("2024.kinh-te")
+    round_ = registrar.database.case_queries.get_round("2024.kinh-te")
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
     one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
@@ -64,7 +64,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
 async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, recorded):
     registrar, leader = populated, populated.actor("so-giao-duc")
     assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
-    round_ = registrar.database.records.get_round("2023.vhxh")
+    round_ = registrar.database.case_queries.get_round("2023.vhxh")
     lost = registrar.proposed(round_, "so-khoa-hoc", FLAG)
     lost = registrar.process(lost, NominationAct.NOT_ACCLAIM)
     made = registrar.done(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))

@@ -33,7 +33,7 @@ class ExceptionChecks:
         rows = await self._read(f"year={year}") if departures else []
         for what, entry in departures:
             own = [one for one in rows if one["chain"] == entry.chain and _get_sequence(one) == entry.sequence]
-            record = self._view.records.get(entry.chain.removeprefix("subject:"))
+            record = self._view.case_queries.get(entry.chain.removeprefix("subject:"))
             if not own:
                 found.append(Finding(_RULE, f"{what} is not listed", entry.chain))
             elif record and record.name not in json.dumps(own, ensure_ascii=False):
@@ -48,7 +48,7 @@ class ExceptionChecks:
         database = self._world.database
         with Transactions(database.engine).open_read_session() as session:
             found = [Finding(_RULE, one.detail, one.subject) for one in find_wrong_excess_rows(session)]
-        database.order.assign_and_get_last_position()
+        database.audit_order.assign_and_get_last_position()
         database.excesses.refresh()
         return found
 

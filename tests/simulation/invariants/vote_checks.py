@@ -39,7 +39,7 @@ class VoteChecks:
             if entry.tag in {"process:ballot:opened", CAST_TAG}:
                 yield from self._check_voters(entry)
             if entry.tag in {"process:ballot:closed", "process:ballot:counted"}:
-                box = self._world.records.get_ballot_view(entry.chain.partition(":")[2])
+                box = self._world.case_queries.get_ballot_view(entry.chain.partition(":")[2])
                 owner = self._view.states[box.ballot.owner]
                 if entry.tag == "process:ballot:counted":
                     yield from self._check_count(box, owner)
@@ -50,10 +50,10 @@ class VoteChecks:
         """Check that a new roll has only today's members, and that a paper is not its unit's second."""
         if not entry.chain.startswith("ballot:"):
             return
-        ballot = self._world.records.get_ballot_view(entry.chain.partition(":")[2]).ballot
+        ballot = self._world.case_queries.get_ballot_view(entry.chain.partition(":")[2]).ballot
         roll, day = [one.id for one in ballot.roll], to_local_date(entry.at)
         if ballot.voter_role == "unit_officer":
-            units = self._world.records.get_unit_histories()
+            units = self._world.case_queries.get_unit_histories()
             successors = {one: units.resolve_active_unit_id(one, day) for one in roll}
             voter = entry.facts.get("voter")
             former = [
@@ -81,7 +81,7 @@ class VoteChecks:
         if entry.at >= ballot.closes_at or ballot.id in self._world.lost_keys or not self._list_standing(ballot, owner):
             return
         awaited = {one.id for one in ballot.roll} - set(self._papers[entry.chain])
-        units, day = self._world.records.get_unit_histories(), to_local_date(entry.at)
+        units, day = self._world.case_queries.get_unit_histories(), to_local_date(entry.at)
         awaited -= {one for one in awaited if units.resolve_active_unit_id(one, day) not in {one, ""}}
         is_sitting = owner.chain.startswith("sitting:")
         if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):

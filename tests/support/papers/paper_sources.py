@@ -33,13 +33,13 @@ def rendered_papers(heading: ProvinceSettingsLookup = find_no_province_settings)
 
 def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> PaperSources:
     return PaperSources(
-        database.records,
+        database.case_queries,
         database.subject_records,
         rulebooks or load_rule_packs(),
         _renderer(),
         rendered_papers(),
         WordDraftRenderer(),
-        IssuingOffices(None, database.centres.find_province_and_settings),
+        IssuingOffices(None, database.province_settings.find_province_and_settings),
         HeldFiles(),
         Wording.load(),
         database.cases.recipients_on,

@@ -23,7 +23,7 @@ from suyton.domain.errors import (
     WrongSecret,
 )
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.ports import DocumentStore, Paperwork, SigningWish
+from suyton.ports import DocumentStore, Paperwork, SignatureSpec
 from tests.factories.held_files import HeldFiles
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 
@@ -81,9 +81,9 @@ class PlainSigner:
             raise WrongSecret(holder=holder)
         return certificate_of(holder)
 
-    def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
-        own = self.ready(wish.holder, secret, wish.at)
-        return signed_by(pdf, wish.field_name, own.fingerprint)
+    def sign(self, pdf: bytes, spec: SignatureSpec, secret: str) -> bytes:
+        own = self.ready(spec.holder, secret, spec.at)
+        return signed_by(pdf, spec.field_name, own.fingerprint)
 
 
 @dataclass

@@ -37,7 +37,7 @@ async def test_a_forgotten_signature_still_reaches_every_recipient(office):
     await office.assign_number(drafted)
     await office.seal_and_issue(drafted)
     await office.wait_for_stage((one, other), "awarded")
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_the_same_act_sent_again_is_answered_with_its_first_receipt(office):
@@ -60,7 +60,7 @@ async def test_another_act_is_judged_by_the_state_that_the_forgotten_one_left(of
     with pytest.raises(WrongStage):
         await office.act_on_nomination(name, request)
     assert office.get_stage(name) == "withdrawn"
-    assert len(office.database.records.list_chain_entries(f"nomination:{name}")) == 2
+    assert len(office.database.case_queries.list_chain_entries(f"nomination:{name}")) == 2
 
 
 async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office):
@@ -69,7 +69,7 @@ async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office
     new = office.build_nomination(UNITS[0], "provincial_certificate_of_merit", await office.now())
     await office.record_without_workflow(new, Propose(unit, "Thành tích", DOSSIER))
     assert await office.propose(UNITS[0], key="forgotten") == new.id
-    assert len(office.database.records.list_chain_entries(new.chain)) == 1
+    assert len(office.database.case_queries.list_chain_entries(new.chain)) == 1
     await office.score_units()
     await office.open_ballot()
     await office.wait_for_stage(new.id, "in_ballot")
@@ -131,7 +131,7 @@ async def test_a_forgotten_cancellation_reaches_the_items_with_its_reason(office
     await office.record_without_workflow(sitting, Cancel(office.standing, "Trùng lịch"))
     await recover(office, sitting.chain)
     await office.wait_for_stage(name, "awaiting_council")
-    assert office.database.records.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
+    assert office.database.case_queries.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
 
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild])
@@ -191,7 +191,7 @@ async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_
     office = build_office(dev_server, sqlite_database)
     async with running_worker(office):
         name = await office.create_nomination_at("in_appraisal")
-        known = sqlite_database.records.get_nomination(name)
+        known = sqlite_database.case_queries.get_nomination(name)
         await office.record_without_workflow(known, PassAppraisal(office.standing, "Đủ hồ sơ"))
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]
@@ -201,5 +201,5 @@ async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_
         await asyncio.gather(*questions)
         await office.wait_for_stage(name, "in_council")
         await terminate_workflows(office)
-    entries = sqlite_database.records.list_chain_entries(known.chain)[known.revision :]
+    entries = sqlite_database.case_queries.list_chain_entries(known.chain)[known.revision :]
     assert [one.entry.tag for one in entries] == ["standing:nomination:appraised", "council:nomination:listed"]

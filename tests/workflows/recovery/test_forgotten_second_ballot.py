@@ -22,7 +22,7 @@ async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office
     await office.cast_second_votes(f"{office.round_id}.b2", office.officers, yes_votes)
     await office.wait_for_stage(second, "acclaimed")
     await office.wait_for_stage(first, "not_acclaimed")
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_none_is_held_where_a_withdrawal_has_made_room(office):

@@ -104,7 +104,7 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
     await office.seal_and_issue(drafted)
     await office.wait_for_stage((one, other), "awarded")
     assert await list_out_of_sync(office) == []
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):

@@ -46,7 +46,7 @@ async def test_a_ballot_stays_open_if_its_workflow_has_forgotten_the_extension(o
     office = office_in_time
     name = await office.create_nomination_at("in_ballot")
     later = await office.time_from_now(days=4)
-    office.database.box.extend(office.round.ballot_id, later, "forgotten", await office.now())
+    office.database.ballot_box.extend(office.round.ballot_id, later, "forgotten", await office.now())
     await office.record_without_workflow(office.round, ExtendBallot(office.leader, later, "Chờ hai đơn vị"))
     await office.environment.sleep(timedelta(days=2))
     assert (office.round.stage, office.round.ballot_closes_at) == ("balloting", later)
@@ -149,7 +149,7 @@ async def test_repair_voids_a_ballot_whose_key_is_gone(office, votes):
     await office.send_update(office.round_chain, OpenBallot(office.leader, closes_at))
     await office.wait_for_stage(name, "in_ballot")
     for reader, opened in ((office.officers[-1], 2), (office.standing, 0)):
-        notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
+        notices = office.database.case_queries.list_notices(reader, await office.now(), limit=200).items
         codes = [one.code for one in notices]
         assert (codes.count("ballot_void"), codes.count("ballot_opened")) == (1, opened)
     await office.endorse_in_bloc(name)
@@ -161,7 +161,7 @@ async def test_a_void_council_vote_is_announced_to_its_members_and_its_secretary
     office.database.ballot_keys.destroy(office.get_sitting(sitting).ballot_id)
     assert (await repair_all(office.database, office.repairs)).remaining == ()
     for reader in (office.members[-1], office.secretary):
-        notices = office.database.records.list_notices(reader, await office.now(), limit=200).items
+        notices = office.database.case_queries.list_notices(reader, await office.now(), limit=200).items
         assert "ballot_void" in {one.code for one in notices}
 
 
@@ -169,7 +169,7 @@ async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were
     name = await office.create_nomination_at("in_ballot")
     assert await repair_all(office.database, office.repairs) == full_repair.RepairReport((), ())
     for voter in office.officers:
-        office.database.box.cast(
+        office.database.ballot_box.cast(
             office.round.ballot_id, voter, {name: Choice.YES}, voter.account_id, await office.now()
         )
     report = await repair_all(office.database, office.repairs)

@@ -46,4 +46,4 @@ async def test_nobody_can_write_so_much_that_a_case_stands_still(dev_server, sql
         with pytest.raises(CaseFull):
             await write_without_end()
         await office.send_update(chain, RecordDiffering(other, "Tôi không đồng ý."))
-        assert len(sqlite_database.records.get_sitting(sitting_id).differing) == 17
+        assert len(sqlite_database.case_queries.get_sitting(sitting_id).differing) == 17

@@ -101,9 +101,11 @@ class KeyRing:
     over those in ``folder``.
     """
 
-    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = find_no_mirrored_folder) -> None:
+    def __init__(
+        self, folder: Path | None, find_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder
+    ) -> None:
         self._folder = folder
-        self._laid = laid
+        self._find_mirrored_folder = find_mirrored_folder
 
     @contextmanager
     def unlock_key(self, holder: str, secret: str) -> Iterator[Signer]:
@@ -124,7 +126,7 @@ class KeyRing:
         yield loaded_key
 
     def find_signature_image(self, holder: str) -> Path | None:
-        uploads_dir = self._laid()
+        uploads_dir = self._find_mirrored_folder()
         paths = (
             uploads_dir and uploads_dir / signature_picture_path(holder),
             build_holder_path(self._folder, holder, "png"),

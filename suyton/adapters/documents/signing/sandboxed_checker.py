@@ -30,12 +30,12 @@ class SandboxedExaminer:
     def __init__(
         self,
         trust: Path | None,
-        laid: Callable[[], Path | None] = find_no_mirrored_folder,
+        find_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
         fetched: RevocationStore | None = None,
         *,
         seconds: int = TIMEOUT_SECONDS,
     ) -> None:
-        self._trust = TrustFolder(trust, laid, fetched)
+        self._trust = TrustFolder(trust, find_mirrored_folder, fetched)
         self._pickled: tuple[TrustSnapshot, bytes] | None = None
         self._confined = SandboxedProcess(seconds=seconds)
 

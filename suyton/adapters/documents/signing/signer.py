@@ -34,7 +34,7 @@ from suyton.adapters.documents.signing.revocation import require_unrevoked
 from suyton.adapters.documents.signing.trust import TrustFolder, get_common_name
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
-from suyton.ports.documents import SEAL, SigningWish
+from suyton.ports.documents import SEAL, SignatureSpec
 
 
 class PadesLevel(StrEnum):
@@ -100,50 +100,50 @@ class PadesSigner:
                     asyncio.run(self._time_stamper.async_timestamp(bytes(32), "sha256"))
             return to_domain_certificate(_get_key_certificate(key))
 
-    def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
+    def sign(self, pdf: bytes, spec: SignatureSpec, secret: str) -> bytes:
         """Return the PDF with one more signature; see the port.
 
         Raises, besides the port's errors:
             DocumentAltered: the file has no such empty field.
             TimeStampAbsent: the time-stamp authority is unavailable.
         """
-        with self._keys.unlock_key(wish.holder, secret) as key:
-            self._require_valid_key_certificate(key, wish.at)
+        with self._keys.unlock_key(spec.holder, secret) as key:
+            self._require_valid_key_certificate(key, spec.at)
             revision = self._start_revision_with_appearance(
-                pdf, wish, get_common_name(_get_key_certificate(key).subject)
+                pdf, spec, get_common_name(_get_key_certificate(key).subject)
             )
             with _convert_time_stamp_errors(self._time_stamper):
-                return asyncio.run(self._sign_revision(revision, wish, key))
+                return asyncio.run(self._sign_revision(revision, spec, key))
 
     def _require_valid_key_certificate(self, key: Key, at: datetime) -> None:
         require_valid_certificate(_get_key_certificate(key), self._trust.require_snapshot(), at, key.cert_registry)
 
-    def _start_revision_with_appearance(self, pdf: bytes, wish: SigningWish, signer_name: str) -> Revision:
+    def _start_revision_with_appearance(self, pdf: bytes, spec: SignatureSpec, signer_name: str) -> Revision:
         """Start the revision to be signed, with the signature's appearance in its field."""
         try:
             revision = Revision(pdf)
-            empty = enumerate_sig_fields(revision, filled_status=False, with_name=wish.field_name)
+            empty = enumerate_sig_fields(revision, filled_status=False, with_name=spec.field_name)
             _, _, reference = next(empty)
         except (PdfError, StopIteration):
             raise DocumentAltered() from None
         field = reference.get_object()
-        is_seal = wish.field_name == SEAL
+        is_seal = spec.field_name == SEAL
         render = self._appearances.render_seal if is_seal else self._appearances.render_signature
-        appearance = render(self._keys.find_signature_image(wish.holder), signer_name, wish.at, measure_field_mm(field))
+        appearance = render(self._keys.find_signature_image(spec.holder), signer_name, spec.at, measure_field_mm(field))
         field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
         revision.mark_update(reference)
         return revision
 
-    async def _sign_revision(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
+    async def _sign_revision(self, revision: Revision, spec: SignatureSpec, key: Key) -> bytes:
         """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
         signer = PdfSigner(
-            self._build_signature_metadata(wish, key), key, timestamper=self._time_stamper, stamp_style=NoOpStampStyle()
+            self._build_signature_metadata(spec, key), key, timestamper=self._time_stamper, stamp_style=NoOpStampStyle()
         )
         session = signer.init_signing_session(revision, existing_fields_only=True)
-        session.system_time = wish.at
+        session.system_time = spec.at
         validation = await session.perform_presign_validation(revision)
         for path in (validation and validation.ts_validation_paths) or ():
-            await require_unrevoked(path, self._trust.require_snapshot(), wish.at)
+            await require_unrevoked(path, self._trust.require_snapshot(), spec.at)
         certificate = _get_key_certificate(key).sha256
         if certificate not in self._reserved_bytes:  # estimated with a throwaway signature
             size = await session.estimate_signature_container_size(validation)
@@ -151,23 +151,23 @@ class PadesSigner:
         to_sign = session.prepare_tbs_document(validation, self._reserved_bytes[certificate])
         out = BytesIO()
         digest, _ = to_sign.digest_tbs_document(output=out)
-        await to_sign.perform_signature(digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at))
+        await to_sign.perform_signature(digest.document_digest, PdfCMSSignedAttributes(signing_time=spec.at))
         if self._level is PadesLevel.ARCHIVE and self._time_stamper:
             # pyHanko would add this time stamp with its own writer, which skips an object number.
             out = await PdfTimeStamper(self._time_stamper).async_timestamp_pdf(Revision(out.getvalue()), "sha256")
         return out.getvalue()
 
-    def _build_signature_metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
+    def _build_signature_metadata(self, spec: SignatureSpec, key: Key) -> PdfSignatureMetadata:
         is_long_term = self._level in (PadesLevel.LONG_TERM, PadesLevel.ARCHIVE)
         return PdfSignatureMetadata(
-            field_name=wish.field_name,
+            field_name=spec.field_name,
             md_algorithm="sha256",
-            reason=wish.reason or None,
+            reason=spec.reason or None,
             subfilter=SigSeedSubFilter.PADES,
             app_build_props=BuildProps("Suy Tôn"),
             embed_validation_info=is_long_term,
             validation_context=(
-                self._trust.require_snapshot().build_long_term_signing_context(wish.at, key.cert_registry)
+                self._trust.require_snapshot().build_long_term_signing_context(spec.at, key.cert_registry)
                 if is_long_term
                 else None
             ),

@@ -232,11 +232,11 @@ class TrustFolder:
     def __init__(
         self,
         folder: Path | None,
-        laid: Callable[[], Path | None] = find_no_mirrored_folder,
+        find_mirrored_folder: Callable[[], Path | None] = find_no_mirrored_folder,
         fetched: RevocationStore | None = None,
     ) -> None:
         self._folder = folder
-        self._laid = laid
+        self._find_mirrored_folder = find_mirrored_folder
         self._fetched = fetched
         self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
@@ -244,7 +244,7 @@ class TrustFolder:
         self._had_folder = bool(folder and folder.is_dir())
 
     def list_folders(self) -> tuple[Path, ...]:
-        return tuple(filter(None, (self._folder, self._laid())))
+        return tuple(filter(None, (self._folder, self._find_mirrored_folder())))
 
     def load_snapshot(self) -> TrustSnapshot:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""

@@ -125,7 +125,7 @@ def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProbl
     ends: dict[str, tuple[int, str]] = {}
     for _, proof in sorted(proofs.items()):
         entry = proof.parsed_entry
-        chain = str(entry.said["chain"])
+        chain = str(entry.content["chain"])
         length, end = ends.get(chain, (0, GENESIS_HASH))
         if (entry.sequence, entry.previous_hash) != (length + 1, end):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
@@ -136,7 +136,7 @@ def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[st
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
     present, referenced = set(hashes.values()), set()
     for entry in entries:
-        for paper in entry.said.get("attachments", ()):
+        for paper in entry.content.get("attachments", ()):
             referenced.add(paper["sha256"])
             if paper["sha256"] not in present:
                 yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})

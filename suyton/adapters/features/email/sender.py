@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Self, cast
 from urllib.parse import unquote, urlsplit
 
-from suyton.adapters.features.email.store import EMAIL_RETENTION, Letter
+from suyton.adapters.features.email.store import EMAIL_RETENTION, SentEmail
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules import RulePacks
@@ -139,35 +139,35 @@ class SmtpMailer:
         """Retry deferred e-mails, send the immediate ones, and return how many were accepted; raises MailUnavailable."""
         self._recheck_outage()
         sent = 0
-        for email, preferences in self._database.letters.list_deferred_emails(day):
+        for email, preferences in self._database.emails.list_deferred_emails(day):
             retried = self._send_email(email, preferences)
-            self._database.letters.record_sent_email(retried)
+            self._database.emails.record_sent_email(retried)
             sent += not retried.refusal
         return sent + self._send_emails_for_frequency(EmailFrequency.AT_ONCE, day)
 
     def _send_emails_for_frequency(self, frequency: EmailFrequency, day: date) -> int:
         sent, database = 0, self._database
         is_workday = cache(partial(self._is_working_day, day))
-        for preferences in database.letters.list_preferences_by_frequency(frequency):
+        for preferences in database.emails.list_preferences_by_frequency(frequency):
             if not is_workday(database.people.get_person(preferences.account_id).province_id):
                 continue
-            earlier_emails = self._database.letters.list_sent_emails(preferences.account_id)
+            earlier_emails = self._database.emails.list_sent_emails(preferences.account_id)
             rhythms_today = {one.rhythm for one in earlier_emails if one.day == day}
             if frequency is EmailFrequency.MORNING and frequency in rhythms_today:
                 continue
             if email := self._compose_email(preferences, frequency, day, earlier_emails):
                 email = self._send_email(email, preferences)
-                self._database.letters.record_sent_email(email)
+                self._database.emails.record_sent_email(email)
                 sent += not email.refusal
         return sent
 
     def _recheck_outage(self) -> None:
         """End a recorded outage once the server works, even if there is nothing to send."""
-        if self._database.letters.find_outage():
+        if self._database.emails.find_outage():
             with suppress(Exception):  # the outage lasts
                 if self._mailbox:
                     self._mailbox.check_accepts_sender()
-                self._database.letters.end_outage()
+                self._database.emails.end_outage()
 
     @cached_property
     def _rule_packs(self) -> RulePacks:
@@ -175,14 +175,14 @@ class SmtpMailer:
 
     def _is_working_day(self, day: date, province_id: str) -> bool:
         """Return whether it is a working day in the current calendar, including the province's own days."""
-        own = self._database.rulebooks.get_province_rules(self._database.records.get_province(province_id).id)
+        own = self._database.rulebooks.get_province_rules(self._database.case_queries.get_province(province_id).id)
         days = self._rule_packs.calendar.apply_day_overrides(own.days)
         rulebook = self._rule_packs.packs()[-1]
         return is_working_day(day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked))
 
     def _compose_email(
-        self, preferences: EmailPreferences, rhythm: EmailFrequency, day: date, earlier_emails: Sequence[Letter]
-    ) -> Letter | None:
+        self, preferences: EmailPreferences, rhythm: EmailFrequency, day: date, earlier_emails: Sequence[SentEmail]
+    ) -> SentEmail | None:
         """Compose a user's e-mail, or return None if there is nothing to report."""
         now = datetime.now(UTC)
         arrived = [one for one in earlier_emails if one.day == day or not one.is_still_owed]
@@ -209,14 +209,14 @@ class SmtpMailer:
         first, lines = next((topic, lines) for topic, lines in parts.items() if lines)
         subject = self._wording.format_message(preferences.language, f"mail.subject_{first}", count=len(lines))
         all_ids = tuple(id_ for new in ids.values() for id_ in new)
-        return Letter(person.account_id, day, subject, text, now, rhythm, reported=all_ids)
+        return SentEmail(person.account_id, day, subject, text, now, rhythm, reported=all_ids)
 
     def _collect_lines_by_topic(
         self, preferences: EmailPreferences, person: Actor, topics: Collection[EmailTopic], now: datetime
     ) -> Iterator[tuple[EmailTopic, dict[str, str]]]:
         """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
-        records, say = self._database.records, partial(self._wording.format_message, preferences.language)
-        todos = [one.task for one in records.list_todos(person, now) if not one.agencies]
+        queries, say = self._database.case_queries, partial(self._wording.format_message, preferences.language)
+        todos = [one.task for one in queries.list_todos(person, now) if not one.agencies]
         soon = {one for one in todos if one.until and one.until < now + DUE_SOON_WINDOW}
         if EmailTopic.DUE in topics:
             due = {
@@ -241,7 +241,7 @@ class SmtpMailer:
             yield EmailTopic.WAITING, waiting
         if EmailTopic.NEWS in topics:
             since = max(preferences.chosen_at, now - EMAIL_RETENTION)
-            notices = iterate_all_items(partial(records.list_notices, person, now, since=since))
+            notices = iterate_all_items(partial(queries.list_notices, person, now, since=since))
             news = {
                 _short_hash(one.key): say(
                     f"notice.{one.code}", **self._redact_free_text(preferences, one.message_facts)
@@ -274,7 +274,7 @@ class SmtpMailer:
         placeholder = self._wording.format_message(preferences.language, "mail.inside")
         return {name: placeholder if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
 
-    def _send_email(self, email: Letter, preferences: EmailPreferences) -> Letter:
+    def _send_email(self, email: SentEmail, preferences: EmailPreferences) -> SentEmail:
         if self._mailbox is None:
             return email
         if not EMAIL_ADDRESS_PATTERN.fullmatch(preferences.address):
@@ -296,9 +296,9 @@ class SmtpMailer:
             if code in {550, 554}:  # not a full mailbox, and no request to try later
                 reply += f" ({AFTER_DATA})".encode()
         except Exception as error:  # smtplib also raises ValueError and UnicodeError
-            self._database.letters.record_outage(f"{type(error).__name__}: {error}")
+            self._database.emails.record_outage(f"{type(error).__name__}: {error}")
             raise MailUnavailable(type(error).__name__) from error
         else:
-            self._database.letters.end_outage()
+            self._database.emails.end_outage()
             return replace(email, refusal="")
         return replace(email, refusal=f"{code} {reply.decode(errors='replace')}")

@@ -16,7 +16,7 @@ EMAIL_RETENTION = timedelta(days=30)
 
 
 @dataclass(frozen=True)
-class Letter:
+class SentEmail:
     """An e-mail that was sent to a user."""
 
     account_id: str
@@ -78,11 +78,11 @@ class EmailStore(Queries):
         )
         return self._list_as_dataclasses(EmailPreferences, query)
 
-    def list_sent_emails(self, account_id: str) -> tuple[Letter, ...]:
+    def list_sent_emails(self, account_id: str) -> tuple[SentEmail, ...]:
         query = select(SentEmailRow).where(SentEmailRow.account_id == account_id)
-        return self._list_as_dataclasses(Letter, query.order_by(SentEmailRow.sent_at.desc()))
+        return self._list_as_dataclasses(SentEmail, query.order_by(SentEmailRow.sent_at.desc()))
 
-    def list_deferred_emails(self, day: date) -> tuple[tuple[Letter, EmailPreferences], ...]:
+    def list_deferred_emails(self, day: date) -> tuple[tuple[SentEmail, EmailPreferences], ...]:
         """List the day's e-mails that are to be retried, each with the user's current preferences."""
         query = (
             select(SentEmailRow, EmailPreferenceRow)
@@ -93,11 +93,11 @@ class EmailStore(Queries):
             .order_by(SentEmailRow.sent_at)
         )
         return tuple(
-            (from_row(one, Letter), from_row(preferences, EmailPreferences))
+            (from_row(one, SentEmail), from_row(preferences, EmailPreferences))
             for one, preferences in self._list_rows(query)
         )
 
-    def record_sent_email(self, email: Letter) -> None:
+    def record_sent_email(self, email: SentEmail) -> None:
         """Record a sent e-mail, and delete that user's e-mails older than a month."""
         old = (SentEmailRow.account_id == email.account_id, SentEmailRow.day < email.day - EMAIL_RETENTION)
         with self._transactions.open_write_session() as session:

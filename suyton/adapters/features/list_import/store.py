@@ -6,7 +6,7 @@ from itertools import islice
 from sqlalchemy import select
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
-from suyton.adapters.persistence.tables.documents import ListMappingRow
+from suyton.adapters.persistence.tables.documents import SpreadsheetMappingRow
 from suyton.adapters.persistence.tables.history_imports import HistoryImportRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.features.history_import.model import ImportStage
@@ -19,21 +19,21 @@ _HISTORY = "history:"
 Texts = Mapping[str, str]
 
 
-class ListMappings(Queries):
+class SpreadsheetMappings(Queries):
     """Stores users' corrections to list imports: the field of each column heading, and the value of each text."""
 
     def find_import_corrections(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
         """Return the saved columns and answers; both are empty if nothing was saved."""
         with self._transactions.open_read_session() as session:
-            row = session.get(ListMappingRow, (kind, owner_id))
+            row = session.get(SpreadsheetMappingRow, (kind, owner_id))
             return (row.columns, row.answers) if row else ({}, {})
 
     def save_import_corrections(self, kind: str, owner_id: str, columns: Texts, answers: Mapping[str, Texts]) -> None:
         """Add corrections to those that are saved, replacing any for the same heading or text."""
         key = {"kind": kind, "owner_id": owner_id}
         with self._transactions.open_write_session() as session:
-            insert_if_absent(session, ListMappingRow, **key, columns={}, answers={})
-            row = session.scalars(select(ListMappingRow).filter_by(**key).with_for_update()).one()
+            insert_if_absent(session, SpreadsheetMappingRow, **key, columns={}, answers={})
+            row = session.scalars(select(SpreadsheetMappingRow).filter_by(**key).with_for_update()).one()
             row.columns = _merge_keeping_newest(row.columns, columns)
             row.answers = _merge_answers(row.answers, answers)
 
@@ -48,9 +48,9 @@ class ListMappings(Queries):
     ) -> dict[str, tuple[Texts, Mapping[str, Texts]]]:
         """Return each unit's columns and answers from the imports that were not undone. Later ones prevail."""
         query = (
-            select(ListMappingRow)
-            .join(HistoryImportRow, HistoryImportRow.id == ListMappingRow.owner_id)
-            .where(ListMappingRow.kind.startswith(_HISTORY), HistoryImportRow.province_id == province_id)
+            select(SpreadsheetMappingRow)
+            .join(HistoryImportRow, HistoryImportRow.id == SpreadsheetMappingRow.owner_id)
+            .where(SpreadsheetMappingRow.kind.startswith(_HISTORY), HistoryImportRow.province_id == province_id)
             .where(HistoryImportRow.stage.in_((ImportStage.IMPORTING, ImportStage.IMPORTED)))
             .where(HistoryImportRow.id != except_import_id)
             .order_by(HistoryImportRow.started_at)

@@ -26,9 +26,9 @@ log = logging.getLogger("suyton.portal")
 
 class PublicServicePortal:
     def __init__(self, database: Database, access: PortalConfig) -> None:
-        self._order = database.order
-        self._records = database.records
-        self._untold = database.untold
+        self._order = database.audit_order
+        self._queries = database.case_queries
+        self._backlog = database.portal_backlog
         self._access = access
 
     @classmethod
@@ -39,7 +39,7 @@ class PublicServicePortal:
     def tell(self, place: int) -> int:
         until = time.monotonic() + MAX_BATCH_SECONDS
         self._order.assign_and_get_last_position()
-        entries, backlog = self._order.list_entries_after(place, AT_ONCE), self._untold.list_items_by_chain()
+        entries, backlog = self._order.list_entries_after(place, AT_ONCE), self._backlog.list_items_by_chain()
         due = [one for one in backlog.values() if one.due_at <= datetime.now(UTC)]
         if not due and not any(map(_is_nomination_stage_change, entries)):
             return entries[-1].place if entries else place
@@ -55,7 +55,7 @@ class PublicServicePortal:
             for one in due:
                 since = self._order.list_entries_after(one.place, MOST_OF_ONE, one.chain)
                 if self._try_report_stage_changes(session, one.place, [it for it in since if it.place <= place]):
-                    self._untold.remove_delivered_item(one.chain)
+                    self._backlog.remove_delivered_item(one.chain)
                 if time.monotonic() > until:
                     break
         return place
@@ -70,17 +70,17 @@ class PublicServicePortal:
             except PortalUnavailable as error:
                 chain, retry_at = placed.sealed.entry.chain, datetime.now(UTC) + RETRY_DELAY
                 log.warning("portal.refuses", extra={"chain": chain, "reason": str(error)})
-                self._untold.save_item(PortalBacklogItem(chain, position, str(error), retry_at))
+                self._backlog.save_item(PortalBacklogItem(chain, position, str(error), retry_at))
                 return False
             position = placed.place
         return True
 
     def _report_stage_change(self, session: PortalSession, stage_change: SealedEntry) -> None:
-        first, *later = self._records.list_chain_entries(stage_change.entry.chain)
+        first, *later = self._queries.list_chain_entries(stage_change.entry.chain)
         # A withdrawn dossier may have been filed again, under another number.
         proposals = (one for one in later if one.entry.tag in PROPOSAL_TAGS)
         *_, proposed = first, *(one for one in proposals if one.sequence <= stage_change.sequence)
-        case = self._records.get_nomination(stage_change.entry.chain.partition(":")[2])
+        case = self._queries.get_nomination(stage_change.entry.chain.partition(":")[2])
         if proposed.entry.at >= self._access.since and case.award_id in self._access.procedures:
             session.report_dossier_status(case, proposed, stage_change.entry)
 

@@ -129,20 +129,20 @@ class _Entries:
     def list_newest(
         self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
     ) -> Iterator[_Match]:
-        wanted = {one: condition for one, condition in self.conditions.items() if kind in {None, one}}
-        if not wanted:
+        selected = {one: condition for one, condition in self.conditions.items() if kind in {None, one}}
+        if not selected:
             return
         is_older = or_(EntryRow.at < after[0], and_(EntryRow.at == after[0], EntryRow.id <= after[1]))
-        matching = select(EntryRow.id, EntryRow.at, EntryRow.chain, *wanted.values())
+        matching = select(EntryRow.id, EntryRow.at, EntryRow.chain, *selected.values())
         # Without the fence, PostgreSQL walks the whole log by time in the hope of an early match.
         found = (
-            matching.where(or_(*wanted.values()), is_older, *self.where)
+            matching.where(or_(*selected.values()), is_older, *self.where)
             .cte()
             .prefix_with("MATERIALIZED", dialect="postgresql")
         )
         newest = select(found).order_by(found.c.at.desc(), found.c.id.desc()).limit(limit + 1)
         for entry_id, at, chain, *answers in session.execute(newest):
-            for one in compress(wanted, answers):
+            for one in compress(selected, answers):
                 yield _Match(AuditException(one, ExceptionSource.AUDIT_ENTRY, at, chain), entry_id)
 
 
@@ -230,17 +230,17 @@ class ExceptionQueries(Queries):
                 return (column.startswith(f"nomination:{filters.year}.") | ~column.startswith("nomination:")) & found
             return found
 
-        scope, wanted = SearchScope(since, before, filters.now, match_chain), list(kinds)
+        scope, selected = SearchScope(since, before, filters.now, match_chain), list(kinds)
         where = [EntryRow.at >= since, EntryRow.at < before, *readable]
-        conditions = {kind: or_(*found) for kind in wanted if (found := _list_entry_conditions(kind))}
+        conditions = {kind: or_(*found) for kind in selected if (found := _list_entry_conditions(kind))}
         sources: list[_Source] = [_Entries(conditions, where)] if conditions else []
         with self._transactions.open_read_session() as session:
-            if ExceptionKind.LATE in wanted:
+            if ExceptionKind.LATE in selected:
                 late = (*find_late_dossiers(session, scope), *find_missed_deadlines(session, scope))
                 sources.append(_Computed([_Match(one) for one in late]))
-            if ExceptionKind.BY_PARENT in wanted:
+            if ExceptionKind.BY_PARENT in selected:
                 sources.append(_Computed([*_find_unmarked_parent_acts(session, where)]))
-            if ExceptionKind.OVER_ALLOWANCE in wanted:
+            if ExceptionKind.OVER_ALLOWANCE in selected:
                 sources += _list_excess_sources(session, filters)
         return YearExceptions(self._transactions, filters.visible_to, sources)
 

@@ -155,7 +155,7 @@ class WorkloadMetrics:
     """Overdue cases, by type."""
     tasks: CountsByLabels
     """Open tasks, by role."""
-    untold_papers: int
+    unsignalled_votes: int
     """Ballot papers that were cast but not yet signalled to their workflow."""
     undelivered: CountsByLabels
     """Undelivered messages, by kind of recipient."""
@@ -272,20 +272,20 @@ _OPEN_CASE_QUERIES: Mapping[str, Select[Any, int]] = {
 
 
 def _count_honours_by_category(session: Session, filters: NominationFilter) -> list[Honoured]:
-    row, cases, wheres = choose_count_source(filters)
+    row, cases, conditions = choose_count_source(filters)
     unit: Any = row.unit_id
     if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
         row = choose_current_or_past_table(filters)
-        cases, wheres = func.count(), build_nomination_conditions(filters, row)
+        cases, conditions = func.count(), build_nomination_conditions(filters, row)
         unit = build_credited_unit_column(filters.units, row)
     category = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
-    counted = select(*category, cases).where(*wheres).group_by(*category).having(cases > 0)
+    counted = select(*category, cases).where(*conditions).group_by(*category).having(cases > 0)
     return [Honoured(*found) for found in session.execute(counted.order_by(*category))]
 
 
 def _count_cases_by_year(session: Session, filters: NominationFilter) -> dict[int, int]:
-    row, cases, wheres = choose_count_source(filters)
-    counted = select(row.year, cases).where(*wheres).group_by(row.year)
+    row, cases, conditions = choose_count_source(filters)
+    counted = select(row.year, cases).where(*conditions).group_by(row.year)
     found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
     return dict(found.all())
 

@@ -88,8 +88,8 @@ class HttpWebhookSender:
     def __init__(
         self, database: Database, public_url: str, http_sender: PublicSender, secret_cipher: Secrets | None = None
     ) -> None:
-        self._order = database.order
-        self._records = database.records
+        self._order = database.audit_order
+        self._queries = database.case_queries
         self._subscriptions = database.subscriptions
         self._at = public_url
         self._outside = http_sender
@@ -157,7 +157,7 @@ class HttpWebhookSender:
         undelivered = self._subscriptions.count_undelivered(subscription.id)
         if sum(undelivered.values()) >= MAX_UNSENT:
             return OrderedEntries((), reached), set(undelivered)
-        visibility = self._records.get_provincial_staff_visibility(subscription.province_id)
+        visibility = self._queries.get_provincial_staff_visibility(subscription.province_id)
         unwanted = () if subscription.types else PER_RECORD_TAGS
         filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=unwanted)
         return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
@@ -165,14 +165,14 @@ class HttpWebhookSender:
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
         id_, is_challenge, now = receiver.subscription.id, entry.place == 0, datetime.now(UTC)
         answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
-        if answer.said == GONE:
-            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.LEAVE, now)
+        if answer.status == GONE:
+            await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.LEAVE, now)
         elif not answer.is_accepted:
             now = datetime.now(UTC)
             note, rest = self._subscriptions.record_failed_delivery, answer.parse_retry_after(now)
-            await run_in_threadpool(note, id_, entry, answer.said, now, rest)
+            await run_in_threadpool(note, id_, entry, answer.status, now, rest)
         elif is_challenge:
-            await run_in_threadpool(self._subscriptions.record_key_proof_or_opt_out, id_, SubscriptionAct.PROVE, now)
+            await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.PROVE, now)
         else:
             await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place, now)
         return answer
@@ -220,6 +220,6 @@ class HttpWebhookSender:
 
 
 def _find_reason_to_stop_sending(answer: DeliveryResult) -> SendResult | None:
-    if answer.said == GONE:
+    if answer.status == GONE:
         return SendResult.OVER
     return SendResult.NOTHING if answer.parse_retry_after(datetime.now(UTC)) else None

@@ -129,7 +129,7 @@ class Subscriptions(Queries):
             replace_tasks(session, case.chain, ())
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
-    def record_key_proof_or_opt_out(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
+    def record_receiver_answer(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, f"subscription:{subscription_id}")
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)

@@ -284,14 +284,14 @@ _DELETE_USER_TASK = delete(TaskRow).where(
 def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None:
     """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset."""
     stored = session.execute(_FIND_TASKS, {"subject": subject}).all()
-    rows, wanted = {identify_task(row): row for row in stored}, merge_alike_tasks(tasks)
+    rows, open_tasks = {identify_task(row): row for row in stored}, merge_alike_tasks(tasks)
     new, moved = [], []
-    for key, task in wanted.items():
+    for key, task in open_tasks.items():
         if key not in rows:
             new.append(task)
         elif (rows[key].until, rows[key].title) != (task.until, task.title):
             moved.append({"task": rows[key].id, "until": task.until, "title": task.title})
-    kept_ids = {row.id for key, row in rows.items() if key in wanted}
+    kept_ids = {row.id for key, row in rows.items() if key in open_tasks}
     done = [{"task": row.id} for row in stored if row.id not in kept_ids]
     # Insert first: otherwise SQLite would reuse the ids of the deleted tasks.
     insert_tasks(session, new)

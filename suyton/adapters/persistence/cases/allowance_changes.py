@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
-from suyton.domain.nomination.allowance_use import PlaceClaim
+from suyton.domain.nomination.allowance_use import AllowanceClaim
 from suyton.domain.rules.allowance import Allowance, parse_joined_terms
 from suyton.domain.rules.edition import extract_pack_name, is_edition_of_files
 from suyton.domain.rules.own import ALLOWANCE_RULE
@@ -26,7 +26,7 @@ class AllowanceChanges:
         self._session = session
         self._on_page, self._in_files = cache(self._read_page_changes), cache(self._read_file_changes)
 
-    def apply_raise(self, own: Allowance, claim: PlaceClaim) -> Allowance:
+    def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
         """Raise a case's allowance to the one that is in force now or, if the case has ended, was in force then."""
 
         def find_terms(changes: _Changes) -> Mapping[str, str]:

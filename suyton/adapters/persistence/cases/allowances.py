@@ -28,9 +28,9 @@ from suyton.domain.nomination.allowance_use import (
     DECIDED_STAGES,
     HOLDING_STAGES,
     LIVE_STAGES,
+    AllowanceClaim,
     AllowanceUse,
     Excess,
-    PlaceClaim,
     Pool,
 )
 from suyton.domain.nomination.nomination import Nomination
@@ -54,7 +54,7 @@ from suyton.domain.units.organisation import UnitHistories
 
 _CLAIM_COLUMNS: dict[str, Any] = {
     name: getattr(NominationRow, name) if hasattr(NominationRow, name) else NominationRow.state[name].as_string()
-    for name in PlaceClaim.__dataclass_fields__
+    for name in AllowanceClaim.__dataclass_fields__
 }
 
 
@@ -80,7 +80,7 @@ class AllowanceReader:
 
     def __init__(self, session: Session, pending: Iterable[Nomination] = (), *, at_most: bool = False) -> None:
         self._session = session
-        self._pending = {one.id: PlaceClaim.from_nomination(one) for one in pending}
+        self._pending = {one.id: AllowanceClaim.from_nomination(one) for one in pending}
         self._at_most = at_most
         self._uses: dict[Pool, AllowanceUse] = {}
         self._outside: dict[Pool, list[datetime]] = {}
@@ -88,7 +88,7 @@ class AllowanceReader:
         self._rulebooks: dict[tuple[str, str], Rulebook | None] = {}
         self._changes = AllowanceChanges(session)
 
-    def list_pools(self, claim: PlaceClaim) -> list[Pool]:
+    def list_pools(self, claim: AllowanceClaim) -> list[Pool]:
         """List the pools in which a case needs a place, by its own rules and by its movement's."""
         movement = self._find_movement(claim.movement_id)
         of_movement = tuple(one for one in (movement.allowances if movement else ()) if one.award_id == claim.award_id)
@@ -100,7 +100,7 @@ class AllowanceReader:
         return [pool for one in found if (pool := allowance_use.find_pool(one, claim))]
 
     def list_uses(self, case: Nomination) -> list[AllowanceUse]:
-        return [self.read_use(pool) for pool in self.list_pools(PlaceClaim.from_nomination(case))]
+        return [self.read_use(pool) for pool in self.list_pools(AllowanceClaim.from_nomination(case))]
 
     def read_use(self, pool: Pool) -> AllowanceUse:
         if pool not in self._uses:
@@ -113,14 +113,14 @@ class AllowanceReader:
             holders = {key for key, one in claims.items() if pool.is_held_by(one)}
             earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
             if outside + len(holders) > size:
-                earlier = self._sort_by_time_of_taking(earlier, pool.allowance.milestone)
+                earlier = self._sort_by_time_of_claim(earlier, pool.allowance.milestone)
             later = [key for key in self._pending if key in holders]
             self._uses[pool] = AllowanceUse(pool, size, tuple(dict.fromkeys((*earlier, *later))), outside)
         return self._uses[pool]
 
     def list_exceeded_uses(
         self, *where: ColumnElement[bool], only_binding: bool = False
-    ) -> Iterator[tuple[PlaceClaim, AllowanceUse]]:
+    ) -> Iterator[tuple[AllowanceClaim, AllowanceUse]]:
         """Yield each matching case that is over one of its allowances, once for each."""
         return (
             (claim, use)
@@ -155,7 +155,7 @@ class AllowanceReader:
     def _kinds_by_unit_id(self) -> dict[str, Any]:
         return dict(self._session.execute(select(UnitRow.id, UnitRow.kind)).all())
 
-    def _list_rule_allowances(self, claim: PlaceClaim) -> tuple[Allowance, ...]:
+    def _list_rule_allowances(self, claim: AllowanceClaim) -> tuple[Allowance, ...]:
         key = claim.pack_id, claim.pack_sha256
         if key not in self._rulebooks:
             self._rulebooks[key] = find_archived_rulebook(self._session, *key)
@@ -169,11 +169,11 @@ class AllowanceReader:
             self._movements[movement_id] = self._session.scalar(select(MovementRow.state).filter_by(id=movement_id))
         return self._movements.get(movement_id)
 
-    def _read_claims(self, *where: ColumnElement[bool]) -> Iterator[PlaceClaim]:
+    def _read_claims(self, *where: ColumnElement[bool]) -> Iterator[AllowanceClaim]:
         for row in self._session.execute(
             select(*_CLAIM_COLUMNS.values()).where(*where).order_by(NominationRow.id)
         ).all():
-            claim = PlaceClaim(*row)
+            claim = AllowanceClaim(*row)
             yield replace(claim, returned_from=NominationStage(claim.returned_from)) if claim.returned_from else claim
 
     @staticmethod
@@ -202,18 +202,18 @@ class AllowanceReader:
         honours = select(SubjectRow, FactRow).join(FactRow, FactRow.subject_id == SubjectRow.id).where(*where)
         on_record = self._session.scalars(honours.with_only_columns(award, maintain_column_froms=True).distinct()).all()
         index = index_awards_by_name(rules) if on_record else {}
-        wanted = {name: id_ for name in on_record if (id_ := find_award_id(name, index)) in award_ids}
-        if not wanted:
+        ids_by_name = {name: id_ for name in on_record if (id_ := find_award_id(name, index)) in award_ids}
+        if not ids_by_name:
             return []
-        copy_ids = find_copied_honour_ids(self._session, *where, award.in_(wanted))
+        copy_ids = find_copied_honour_ids(self._session, *where, award.in_(ids_by_name))
         of_units = {rule.id for rule in rules if rule.is_decided_by_unit}
         return [
             _OutsideAward(
                 record.id, record.kind, CommendationKind(fact.content["kind"]), fact.standing, fact.declared_at
             )
-            for record, fact in self._session.execute(honours.where(award.in_(wanted)))
+            for record, fact in self._session.execute(honours.where(award.in_(ids_by_name)))
             if fact.id not in copy_ids and not fact.content.get("cancelled")
-            if wanted[fact.content["award_id"]] not in of_units or self._is_units_own(record.unit_id, fact.content)
+            if ids_by_name[fact.content["award_id"]] not in of_units or self._is_units_own(record.unit_id, fact.content)
         ]
 
     def _is_units_own(self, unit_id: str, honour: Mapping[str, Any]) -> bool:
@@ -236,7 +236,7 @@ class AllowanceReader:
             self._outside[pool] = [one.recorded_at for one in counted if one.standing is FactStanding.CONFIRMED]
         return self._outside[pool]
 
-    def _count_base(self, pool: Pool, claims: Collection[PlaceClaim]) -> int:
+    def _count_base(self, pool: Pool, claims: Collection[AllowanceClaim]) -> int:
         movement = self._find_movement(pool.movement_id)
         match pool.allowance.share_of:
             case ShareBase.AWARD_NOMINEES:
@@ -253,7 +253,7 @@ class AllowanceReader:
                 return sum(movement.headcounts.values())
         return 0
 
-    def _sort_by_time_of_taking(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
+    def _sort_by_time_of_claim(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
         """Sort cases by the audit entry with which each last took its place.
 
         Awards that were granted without a reason come first, since they cannot give their places back.
@@ -282,7 +282,7 @@ def list_uses_to_check(session: Session, before: Nomination | None, step: Step[N
     if step.entry.role == Role.PROCESS or step.state.stage not in LIVE_STAGES:
         return []
     reader = AllowanceReader(session, [step.state])
-    pools = reader.list_pools(PlaceClaim.from_nomination(step.state))
+    pools = reader.list_pools(AllowanceClaim.from_nomination(step.state))
     if checked := list(allowance_use.list_pools_to_check(before, step, pools)):
         lock_people(session)
     return list(map(reader.read_use, checked))
@@ -291,7 +291,7 @@ def list_uses_to_check(session: Session, before: Nomination | None, step: Step[N
 def list_uses_if_decided(session: Session, cases: Collection[Nomination]) -> dict[str, list[AllowanceUse]]:
     """Map each case's id to the use of its binding allowances, if all these cases had their award."""
     reader = AllowanceReader(session, [replace(one, stage=NominationStage.AWARDED) for one in cases])
-    pools = {case.id: reader.list_pools(PlaceClaim.from_nomination(case)) for case in cases}
+    pools = {case.id: reader.list_pools(AllowanceClaim.from_nomination(case)) for case in cases}
     return {id_: [reader.read_use(one) for one in own if one.allowance.is_binding] for id_, own in pools.items()}
 
 

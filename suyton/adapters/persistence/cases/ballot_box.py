@@ -27,7 +27,7 @@ from suyton.adapters.persistence.organisation.unit_histories import read_merged_
 from suyton.adapters.persistence.queries.tasks import Tasks, serves_on_council
 from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ChainRow
-from suyton.adapters.persistence.tables.ballots import BallotRow, CountRow, PaperRow, RollRow, TurnoutRow
+from suyton.adapters.persistence.tables.ballots import BallotPaperRow, BallotRow, CountRow, RollRow, TurnoutRow
 from suyton.adapters.persistence.tables.bodies import AppointmentRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.tables.messages import MessageRow
@@ -54,8 +54,8 @@ from suyton.domain.ballot.published import (
     CAST_TAG,
     PAPER_FACT,
     PUBLISHED_FACT,
+    PublishedBallotPaper,
     PublishedCount,
-    PublishedPaper,
     build_ballot_receipt,
 )
 from suyton.domain.task import Task
@@ -328,7 +328,7 @@ def _check_ballot_closed(row: BallotRow) -> None:
         raise errors.WrongStage(stage=row.stage, act="record_count", allowed=BallotStage.CLOSED)
 
 
-def _parse_decrypted_paper(ballot_id: str, content: bytes) -> PublishedPaper:
+def _parse_decrypted_paper(ballot_id: str, content: bytes) -> PublishedBallotPaper:
     try:
         return paper.parse_padded_ballot_paper(content)
     except ValueError as error:
@@ -612,7 +612,7 @@ class TurnoutOutbox(Queries):
 
 
 # Built once: building a statement costs more than running it.
-_INSERT_PAPER = insert(PaperRow)
+_INSERT_PAPER = insert(BallotPaperRow)
 
 
 def store_encrypted_paper(session: Session, box: LockedBox, voter: Voter, choices: Choices) -> str:
@@ -622,7 +622,7 @@ def store_encrypted_paper(session: Session, box: LockedBox, voter: Voter, choice
     so nobody learns a partial result.
     """
     secret = box.ballot.secret
-    plaintext = PublishedPaper(choices) if secret else PublishedPaper(choices, voter.id, voter.name)
+    plaintext = PublishedBallotPaper(choices) if secret else PublishedBallotPaper(choices, voter.id, voter.name)
     encrypted = encrypt_ballot_paper(box.public_key, paper.serialize_padded_ballot_paper(plaintext, box.paper_bytes))
     paper_hash = hash_encrypted_ballot_paper(encrypted)
     values = {"id": paper_hash, "ballot_id": box.ballot.id, "sealed": encrypted}
@@ -636,15 +636,15 @@ def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
     delete_ballot_papers(session, ballot_id)
     if papers:
         session.execute(
-            insert(PaperRow), [{"id": key, "ballot_id": ballot_id, "sealed": sealed} for key, sealed in papers]
+            insert(BallotPaperRow), [{"id": key, "ballot_id": ballot_id, "sealed": sealed} for key, sealed in papers]
         )
 
 
 def read_encrypted_papers(session: Session, ballot_id: str) -> dict[str, bytes]:
     """Return the encrypted papers by hash, in the order of the hashes."""
-    query = select(PaperRow).where(PaperRow.ballot_id == ballot_id).order_by(PaperRow.id)
+    query = select(BallotPaperRow).where(BallotPaperRow.ballot_id == ballot_id).order_by(BallotPaperRow.id)
     return {row.id: row.sealed for row in session.scalars(query)}
 
 
 def delete_ballot_papers(session: Session, ballot_id: str) -> None:
-    session.execute(delete(PaperRow).where(PaperRow.ballot_id == ballot_id))
+    session.execute(delete(BallotPaperRow).where(BallotPaperRow.ballot_id == ballot_id))

@@ -27,7 +27,14 @@ from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
 from suyton.domain.final_check.namesakes import list_renaming_doubts
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, is_rival, list_claim_keys, may_repeat_an_award
+from suyton.domain.final_check.repeats import (
+    Progress,
+    Repeat,
+    Repeated,
+    claims_the_same,
+    list_claim_keys,
+    may_repeat_an_award,
+)
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.allowance_use import AllowanceUse, check_within_allowances
@@ -245,7 +252,7 @@ def _read_rivals(
     holders = read_claim_holders(session, chain.from_iterable(keys.values()))
     held = [(case, key[0], id_) for case in cases for key in keys[case.id] for id_ in holders[key] if id_ != case.id]
     periods = read_achievement_periods(session, {holder for *_, holder in held})
-    pairs = [(case.id, what, holder) for case, what, holder in held if is_rival(case, what, periods[holder])]
+    pairs = [(case.id, what, holder) for case, what, holder in held if claims_the_same(case, what, periods[holder])]
     others = _read_progress(session, {holder for *_, holder in pairs})
     decision_ids = {one.nomination_id: decision.id for decision in decisions for one in decision.standing}
     rivals: defaultdict[str, list[Repeat]] = defaultdict(list)

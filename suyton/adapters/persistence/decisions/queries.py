@@ -69,26 +69,26 @@ def _redact_decision_for_reader(visibility: Visibility, decision: Decision) -> D
 
 
 def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
-    wheres: list[ColumnElement[bool]] = []
+    conditions: list[ColumnElement[bool]] = []
     stage: ColumnElement[Any] = DecisionRow.stage.expression
     if day is not None:
         stage = type_coerce(build_state_column_as_of(DecisionRow, day)["stage"].as_string(), stage.type)
     if filters.award_id:
-        wheres.append(DecisionRow.award_id == filters.award_id)
+        conditions.append(DecisionRow.award_id == filters.award_id)
     if filters.stage:
-        wheres.append(stage == filters.stage)
+        conditions.append(stage == filters.stage)
     if filters.visible_to is not None:
-        wheres.extend(build_visibility_conditions(filters.visible_to, DecisionRow))
+        conditions.extend(build_visibility_conditions(filters.visible_to, DecisionRow))
     if filters.visible_to is not None and day is not None and not filters.visible_to.everything:
         # Only provincial staff see, on a past day, an entry that has been annulled since.
         is_central = DecisionRow.province_id.in_(filters.visible_to.province_ids)
-        wheres.append(is_central | (DecisionRow.stage_since < end_of_day(day)))
+        conditions.append(is_central | (DecisionRow.stage_since < end_of_day(day)))
     if filters.year:
-        wheres.append(_build_award_year_condition(filters.year))
+        conditions.append(_build_award_year_condition(filters.year))
     if filters.dated_in:
         first_day, last_day = date(filters.dated_in, 1, 1), date(filters.dated_in, 12, 31)
-        wheres.append(DecisionRow.dated_on.between(first_day, last_day))
-    return wheres
+        conditions.append(DecisionRow.dated_on.between(first_day, last_day))
+    return conditions
 
 
 def _build_award_year_condition(year: int) -> ColumnElement[bool]:
@@ -154,8 +154,8 @@ class DecisionQueries(DatedQueries):
         self, cursor: str = "", limit: int = 50, filters: DecisionFilter | None = None
     ) -> Page[Decision]:
         """Return a page of decisions, most recently drafted first."""
-        wheres = _build_decision_conditions(filters or DecisionFilter(), self.day)
-        listed = select_case_states_as_of(DecisionRow, self.day).where(*wheres)
+        conditions = _build_decision_conditions(filters or DecisionFilter(), self.day)
+        listed = select_case_states_as_of(DecisionRow, self.day).where(*conditions)
         with self._transactions.open_read_session() as session:
             page: Page[Decision] = fetch_page(session, listed, _DECISION_ORDER, cursor, limit)
         visibility = (filters and filters.visible_to) or EVERYTHING

@@ -13,7 +13,7 @@ from suyton.domain.decision.revocation import RevocationSource, SeenRevocations
 
 class SqlRevocationStore(Queries):
     def list_fetching_provinces(self) -> tuple[str, ...]:
-        rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.said))
+        rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.settings))
         return tuple(id_ for id_, settings in rows if settings.fetches_revocations)
 
     def list_sources(self) -> tuple[RevocationSource, ...]:

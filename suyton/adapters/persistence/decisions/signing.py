@@ -29,7 +29,7 @@ from suyton.adapters.persistence.tables.cases import DecisionNumberRow, Nominati
 from suyton.adapters.persistence.tables.signing import (
     CertificateFileRow,
     CertificateRow,
-    ReadPaperRow,
+    ReadDraftRow,
     SigningBatchItemRow,
     SigningBatchRow,
 )
@@ -131,7 +131,7 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     previous_last = read_last_number_of_series(session, series)
     requested = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
-    if not requested and settings_row and settings_row.said.is_register_shared:
+    if not requested and settings_row and settings_row.settings.is_register_shared:
         raise errors.NumberMissing()
     number = allocate_number(session, series, decision.id, requested)
     if decision.is_on_paper:
@@ -417,7 +417,7 @@ class SigningBatches(Queries):
             session.execute(still_open.values(beat_at=at, ended_at=at))
 
 
-class ReadPapers(Queries):
+class ReadDrafts(Queries):
     """Records which draft decisions each user has read on the signing page, or left for later."""
 
     def record_paper_read(self, account_id: str, decision: Decision, sha256: str) -> None:
@@ -437,8 +437,8 @@ class ReadPapers(Queries):
         self._upsert_read_status(account_id, decision_id, is_left=is_left)
 
     def find_read_status(self, account_id: str, decision_ids: Iterable[str]) -> dict[str, OpenedPaper]:
-        query = select(ReadPaperRow).where(
-            ReadPaperRow.account_id == account_id, ReadPaperRow.decision_id.in_(tuple(decision_ids))
+        query = select(ReadDraftRow).where(
+            ReadDraftRow.account_id == account_id, ReadDraftRow.decision_id.in_(tuple(decision_ids))
         )
         return {row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256) for row in self._list_values(query)}
 
@@ -446,8 +446,8 @@ class ReadPapers(Queries):
         key = {"account_id": account_id, "decision_id": decision_id}
         initial = {"words": "", "sha256": "", "is_left": False} | changed
         with self._transactions.open_write_session() as session:
-            if not insert_if_absent(session, ReadPaperRow, **key, **initial):
-                session.execute(update(ReadPaperRow).filter_by(**key).values(**changed))
+            if not insert_if_absent(session, ReadDraftRow, **key, **initial):
+                session.execute(update(ReadDraftRow).filter_by(**key).values(**changed))
 
 
 def _build_batch_update(batch_id: str) -> Update:

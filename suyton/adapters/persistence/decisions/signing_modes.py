@@ -42,12 +42,12 @@ def read_signing_setup(session: Session, at: datetime, province_id: str) -> Sign
         CertificateRow.valid_to > at,
     )
     rows = session.execute(
-        select(OwnPapersRow.said, CertificateRow.holder)
+        select(OwnPapersRow.settings, CertificateRow.holder)
         .select_from(province)
         .outerjoin(OwnPapersRow, OwnPapersRow.province_id == province.c.id)
         .outerjoin(CertificateRow, is_valid)
     ).all()
-    policy = rows[0].said.signing if rows[0].said else SigningPolicy()
+    policy = rows[0].settings.signing if rows[0].settings else SigningPolicy()
     return SigningSetup(province_id, policy, frozenset(row.holder for row in rows if row.holder))
 
 

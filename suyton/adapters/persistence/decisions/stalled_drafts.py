@@ -58,8 +58,8 @@ class UnsignedDrafts(Queries):
                 acts[task.subject].add(task.act)
                 signer_id, province_id = task.account_id, task.scope_id
                 if task.act in SIGNER_TASKS and standing(signer_id, task.role, province_id) is SignerAuthority.READY:
-                    ways = setup(province_id).get_signing_options(signer_id, task.since)
-                    expected[task.subject] = set(list_signing_task_names(ways))
+                    methods = setup(province_id).get_signing_options(signer_id, task.since)
+                    expected[task.subject] = set(list_signing_task_names(methods))
         for subject, stored_acts in acts.items():
             if stored_acts != expected.get(subject):
                 self._refresh_tasks_of_draft(subject, stored_acts, at)
@@ -102,8 +102,8 @@ def _update_tasks_of_one_decision(session: Session, decision: Decision, at: date
         tasks = list_obsolete_draft_tasks(decision)
     else:
         is_draft = decision.stage is DecisionStage.IN_SIGNING
-        ways = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
-        tasks = list_open_tasks(decision, ways=ways)
+        methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
+        tasks = list_open_tasks(decision, methods=methods)
     _save_tasks_and_notify_clerk(session, decision, tasks, at)
 
 

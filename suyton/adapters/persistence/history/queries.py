@@ -139,15 +139,15 @@ class AuditQueries(DatedQueries):
         return min(stored, key=chains.index, default=f"nomination:{case_id}")
 
     def list_audit_entries(
-        self, wanted: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
+        self, filters: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
     ) -> Page[SealedEntry]:
         """Return a page of audit entries, newest first by default; a single chain is in sequence."""
-        statement = select(EntryRow).where(*build_audit_filter_conditions(replace(wanted, award_year=0)))
-        years = _list_award_year_conditions(wanted.award_year) if wanted.award_year else ()
+        statement = select(EntryRow).where(*build_audit_filter_conditions(replace(filters, award_year=0)))
+        years = _list_award_year_conditions(filters.award_year) if filters.award_year else ()
         order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
         with self._transactions.open_read_session() as session:
-            page = fetch_page(session, statement, _IN_ORDER if wanted.chain else order, cursor, limit, any_of=years)
-            visibility = wanted.visible_to or EVERYTHING
+            page = fetch_page(session, statement, _IN_ORDER if filters.chain else order, cursor, limit, any_of=years)
+            visibility = filters.visible_to or EVERYTHING
             return Page(build_entries_for_reader(session, visibility, page.items), page.next_cursor)
 
     def count_entries_by_tag(self, filters: HistoryFilter) -> Mapping[tuple[str, bool], int] | None:
@@ -329,31 +329,31 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
         EntryRow.tag: filters.tag,
         EntryRow.role: filters.role,
     }
-    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
+    conditions: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if filters.tags:
-        wheres.append(EntryRow.tag.in_(filters.tags))
+        conditions.append(EntryRow.tag.in_(filters.tags))
     if filters.except_tags:
-        wheres.append(EntryRow.tag.not_in(filters.except_tags))
+        conditions.append(EntryRow.tag.not_in(filters.except_tags))
     if filters.to_bring:
         listed = literal(", ") + _MISSING_PAPERS + literal(", ")
-        wheres.append(listed.contains(f", {filters.to_bring}, ", autoescape=True))
-        wheres.append(_build_unredacted_condition(filters.visible_to or EVERYTHING))
+        conditions.append(listed.contains(f", {filters.to_bring}, ", autoescape=True))
+        conditions.append(_build_unredacted_condition(filters.visible_to or EVERYTHING))
     if filters.for_another:
-        wheres.append(literal_column(ON_BEHALF_OF_ANOTHER))
+        conditions.append(literal_column(ON_BEHALF_OF_ANOTHER))
     is_about_cases = bool(filters.cases_of or filters.honoured)
     if is_about_cases:
-        wheres.extend(_build_case_entry_conditions(filters))
+        conditions.extend(_build_case_entry_conditions(filters))
     if filters.award_year:
-        wheres.append(or_(*_list_award_year_conditions(filters.award_year)))
+        conditions.append(or_(*_list_award_year_conditions(filters.award_year)))
     if filters.signatures or filters.signer_id:
-        wheres.extend(_build_signature_conditions(filters))
+        conditions.extend(_build_signature_conditions(filters))
     else:
-        wheres.extend([EntryRow.at >= filters.since] if filters.since else [])
-        wheres.extend([EntryRow.at < filters.before] if filters.before else [])
+        conditions.extend([EntryRow.at >= filters.since] if filters.since else [])
+        conditions.extend([EntryRow.at < filters.before] if filters.before else [])
     visibility = filters.visible_to
     if visibility is not None and not (visibility.everything or (filters.chain and filters.is_chain_readable)):
-        wheres.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
-    return wheres
+        conditions.append(_build_visible_entry_condition(visibility, include_issued=is_about_cases))
+    return conditions
 
 
 def _list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
@@ -403,11 +403,11 @@ def _match_lists_of(cases: ColumnElement[bool]) -> ColumnElement[bool]:
 
 
 def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
-    wheres = [build_current_signature_filter(), *build_signing_period_filter(filters.since, filters.before)]
+    conditions = [build_current_signature_filter(), *build_signing_period_filter(filters.since, filters.before)]
     if filters.signer_id:
         people = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
-        wheres.append(or_(*(one == filters.signer_id for one in people)))
-    return wheres
+        conditions.append(or_(*(one == filters.signer_id for one in people)))
+    return conditions
 
 
 def _build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:

@@ -43,11 +43,11 @@ def build_current_signature_filter() -> ColumnElement[bool]:
 def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
     """Build SQL conditions for signatures in a period; one on paper counts on its date, not when entered."""
     on_paper, dated_on = EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string()
-    wheres = []
+    conditions = []
     if since is not None:
         first = to_local_date(since).isoformat()
-        wheres += [EntryRow.at >= since, or_(~on_paper, dated_on >= first)]
+        conditions += [EntryRow.at >= since, or_(~on_paper, dated_on >= first)]
     if before is not None:
         following = to_local_date(before).isoformat()
-        wheres.append(or_(EntryRow.at < before, and_(on_paper, dated_on < following)))
-    return wheres
+        conditions.append(or_(EntryRow.at < before, and_(on_paper, dated_on < following)))
+    return conditions

@@ -71,9 +71,9 @@ class ChainData:
     unlike: int | None
     """The sequence number of the first entry that differs from its mark."""
     state_sum: str
-    stood: tuple[NominationHistoryRow, ...]
+    snapshots: tuple[NominationHistoryRow, ...]
     """A nomination's daily history rows."""
-    stood_whole: Mapping[date, str]
+    snapshot_hashes: Mapping[date, str]
     """The hash of each daily snapshot, for cases that have snapshots."""
     before: tuple[int, str] | None
     """The revision and hash of the state that an undo would restore."""
@@ -234,9 +234,9 @@ def _verify_revision_and_columns(chain: ChainData) -> BrokenLink | None:
 
 def _verify_nomination_history(chain: ChainData) -> BrokenLink | None:
     """Check that a nomination's daily history, if it has one, matches its audit entries."""
-    periods = derive_end_of_day_states([chained.entry for chained in chain.entries]) if chain.stood else ()
+    periods = derive_end_of_day_states([chained.entry for chained in chain.entries]) if chain.snapshots else ()
     expected = [(one.since, one.until, one.last.stage_to) for one in periods]
-    if expected == [(row.since, row.until, row.stage) for row in chain.stood]:
+    if expected == [(row.since, row.until, row.stage) for row in chain.snapshots]:
         return None
     return _build_broken_link_at_end(chain.entries, "its stored history for lists differs from the audit log")
 
@@ -245,9 +245,9 @@ def _verify_daily_snapshots(chain: ChainData) -> BrokenLink | None:
     """Check that each daily snapshot has the state hash of that day's last entry."""
     if chain.name.partition(":")[0] not in SNAPSHOT_ROWS:
         return None
-    days = max(1, len(chain.stood_whole))
+    days = max(1, len(chain.snapshot_hashes))
     for one in [*derive_end_of_day_states([chained.entry for chained in chain.entries])][-days:]:
-        if one.last.state_sum not in ("", chain.stood_whole.get(one.since)):
+        if one.last.state_sum not in ("", chain.snapshot_hashes.get(one.since)):
             return _build_broken_link_at_end(chain.entries, f"what is kept of it on {one.since} was changed")
     return None
 

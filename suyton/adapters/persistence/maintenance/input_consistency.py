@@ -43,7 +43,7 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
         yield from nominations.verify_day_of_receipt(case, entries[chain])
         yield from nominations.verify_council_voted_last(case, entries[chain])
     answers = _read_answers_sharing_scans(session, cases)
-    yield from (one for one in nominations.verify_scans_have_one_meaning(answers) if one.subject in cases)
+    yield from (one for one in nominations.find_scans_used_for_two_answers(answers) if one.subject in cases)
 
 
 def _find_units_within_themselves(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:

@@ -36,7 +36,7 @@ class SqlVerifications(Queries):
     def __init__(
         self,
         transactions: Transactions,
-        records: CaseQueries,
+        queries: CaseQueries,
         marks: AuditMarks,
         log: TransparencyLog,
         consistency: ConsistencyChecks,
@@ -44,7 +44,7 @@ class SqlVerifications(Queries):
         super().__init__(transactions)
         self._log = log
         self._consistency = consistency
-        self._records = records
+        self._queries = queries
         self._marks = marks
 
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
@@ -70,7 +70,7 @@ class SqlVerifications(Queries):
         The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. Without
         such checkpoints, nothing is written.
         """
-        yield from self._records.find_broken_audit_links(documents, on_progress)
+        yield from self._queries.find_broken_audit_links(documents, on_progress)
         if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
             yield BrokenLink(WHOLE_LOG, 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
         yield from self._log.verify_against_checkpoints(checkpoints)
@@ -112,7 +112,7 @@ class SqlVerifications(Queries):
             id=key,
             began_at=began_at,
             ended_at=datetime.now(UTC),
-            chains=self._records.count_audit_chains(),
+            chains=self._queries.count_audit_chains(),
             broken=len(broken),
             links=broken[:MAX_STORED_FINDINGS],
             book_sum=self._marks.get_new_hash_unless_old_broken(earlier_hash),

@@ -3,7 +3,7 @@
 import sqlalchemy as sa
 from alembic import op
 
-from suyton.adapters.persistence.tables.cases import NominationHistoryRow, NominationListColumns, NominationRow
+from suyton.adapters.persistence.tables.cases import NominationHistoryRow, NominationIndexColumns, NominationRow
 
 NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 
@@ -15,7 +15,7 @@ def add_nomination_list_column(name: str, default: str | sa.ColumnElement[bool] 
     column needs none.
     """
     described = NominationRow.__table__.columns[name]
-    has_history = name in NominationListColumns.__annotations__
+    has_history = name in NominationIndexColumns.__annotations__
     for table in (NOW, STOOD) if has_history else (NOW,):
         column = sa.Column(name, described.type, nullable=described.nullable, server_default=default)
         op.add_column(table, column)
@@ -25,14 +25,14 @@ def add_nomination_list_column(name: str, default: str | sa.ColumnElement[bool] 
 
 
 def create_history_trigger() -> None:
-    """Create the trigger that copies :class:`NominationListColumns` into the daily history.
+    """Create the trigger that copies :class:`NominationIndexColumns` into the daily history.
 
     It copies the columns that the schema has so far. It runs with each audit entry, in the act's
     transaction, whichever version of the service writes. An entry dated before its predecessor
     counts from the predecessor's day. A case whose history was not backfilled yet is skipped.
     """
     existing = {column["name"] for column in sa.inspect(op.get_bind()).get_columns(STOOD)}
-    copied = [name for name in NominationListColumns.__annotations__ if name in existing]
+    copied = [name for name in NominationIndexColumns.__annotations__ if name in existing]
     standing = ("NEW.stage_to" if name == "stage" else name for name in copied)
     is_sqlite = op.get_bind().dialect.name == "sqlite"
     subject = "substr(NEW.chain, 12)"

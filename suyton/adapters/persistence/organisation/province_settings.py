@@ -39,12 +39,12 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.province_settings import (
-    Centre,
     ContinueNumbers,
     DemandKeys,
     FoundProvince,
     Handover,
-    OnCentre,
+    OnProvinceSettings,
+    ProvinceSettings,
     SeatCouncil,
 )
 
@@ -54,14 +54,14 @@ class ProvinceSettingsStore(Queries):
 
     def find_province_and_settings(self, province_id: str) -> tuple[Province | None, OwnPapers | None]:
         same_province = OwnPapersRow.province_id == ProvinceRow.id
-        query = select(ProvinceRow, OwnPapersRow.said).outerjoin(OwnPapersRow, same_province)
+        query = select(ProvinceRow, OwnPapersRow.settings).outerjoin(OwnPapersRow, same_province)
         with self._transactions.open_read_session() as session:
             found = session.execute(query.where(ProvinceRow.id == province_id)).one_or_none()
             return (from_row(found[0], Province), found[1]) if found else (None, None)
 
     def list_uploaded_files(self) -> Mapping[str, DocumentReference]:
         """Return the files that provinces uploaded and that every host needs, by path."""
-        all_settings = self._list_values(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
+        all_settings = self._list_values(select(OwnPapersRow.settings).order_by(OwnPapersRow.province_id))
         return {path: file for settings in all_settings for path, file in settings.files.items()}
 
     def peek_next_numbers(self, province_id: str, year: int, symbols: Iterable[str]) -> Mapping[str, int]:
@@ -85,7 +85,9 @@ class ProvinceSettingsStore(Queries):
     def find_dossier_handover(self, chain: str) -> Handover | None:
         return next((one for one in self.list_archive_handovers() if chain in one.dossiers), None)
 
-    def apply_request(self, case: Centre, request: OnCentre, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+    def apply_request(
+        self, case: ProvinceSettings, request: OnProvinceSettings, key: str, at: datetime, rulebook: Rulebook
+    ) -> Receipt:
         request = request.with_input_hash()
         (tag,) = request.possible_audit_tags
         act = request.to_act(key, at)
@@ -103,7 +105,7 @@ class ProvinceSettingsStore(Queries):
                 session.add(to_row(appointment, AppointmentRow, account_id=account.id))
             # Read the settings again now that the chain is locked.
             own = session.get(OwnPapersRow, case.province.id)
-            case = replace(case, papers=own.said if own else None)
+            case = replace(case, papers=own.settings if own else None)
             step = request.validate_and_apply(case, act, rulebook)
             request.check_expected_revision(head.length)
             if isinstance(request, ContinueNumbers):
@@ -111,7 +113,7 @@ class ProvinceSettingsStore(Queries):
                 series = NumberSeries(case.province.id, year, request.symbol)
                 set_next_number_of_series(session, series, request.number or 1)
             if step.state.papers is not None:
-                session.merge(OwnPapersRow(province_id=case.province.id, said=step.state.papers))
+                session.merge(OwnPapersRow(province_id=case.province.id, settings=step.state.papers))
             if isinstance(request, FoundProvince | SeatCouncil | DemandKeys):
                 province, council = step.state.province, step.state.council
                 session.merge(to_row(province, ProvinceRow))

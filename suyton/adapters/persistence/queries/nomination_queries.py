@@ -140,7 +140,7 @@ def build_officer_filter(
 
 
 @dataclass(frozen=True)
-class CaseListRow:
+class CaseIndexRow:
     """A nomination as one row of a list."""
 
     id: str
@@ -183,12 +183,12 @@ class CaseListRow:
         return self.kind is CommendationKind.SUDDEN and not self.is_closed
 
 
-def sort_urgent_first(rows: Iterable[CaseListRow]) -> list[CaseListRow]:
+def sort_urgent_first(rows: Iterable[CaseIndexRow]) -> list[CaseIndexRow]:
     """Move open cases for sudden deeds to the front, otherwise keeping the order."""
     return sorted(rows, key=lambda one: not one.is_urgent)
 
 
-LIST_ROW_COLUMNS = bundle_columns(CaseListRow, NominationRow)
+LIST_ROW_COLUMNS = bundle_columns(CaseIndexRow, NominationRow)
 
 
 class CaseOrder(StrEnum):
@@ -235,7 +235,7 @@ class StageCount:
     late: int
 
 
-class CaseLists(Queries):
+class CaseIndexQueries(Queries):
     def list_nomination_rows(
         self,
         filters: NominationFilter,
@@ -244,38 +244,38 @@ class CaseLists(Queries):
         limit: int = 50,
         *,
         turned: bool = False,
-    ) -> Page[CaseListRow]:
+    ) -> Page[CaseIndexRow]:
         row = choose_current_or_past_table(filters)
         by = _list_sort_columns(row, order, reverse=turned)
-        statement = select(bundle_columns(CaseListRow, row)).where(*build_nomination_conditions(filters, row))
+        statement = select(bundle_columns(CaseIndexRow, row)).where(*build_nomination_conditions(filters, row))
         with self._transactions.open_read_session() as session:
-            page = fetch_page(session, statement, by, cursor, limit).map_items(build_case_list_row)
+            page = fetch_page(session, statement, by, cursor, limit).map_items(build_case_index_row)
             return Page(tuple(with_distinct_titles(session, page.items).values()), page.next_cursor)
 
-    def find_nomination_rows_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseListRow]:
+    def find_nomination_rows_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseIndexRow]:
         """Find these nominations by id. Unknown and invisible ones are left out."""
         statement = select(LIST_ROW_COLUMNS).where(
             NominationRow.id.in_(tuple(ids)), *build_visibility_conditions(visibility)
         )
         with self._transactions.open_read_session() as session:
-            return with_distinct_titles(session, map(build_case_list_row, session.scalars(statement)))
+            return with_distinct_titles(session, map(build_case_index_row, session.scalars(statement)))
 
     def label_nominees(self, labels: Mapping[str, str]) -> dict[str, str]:
         """Tell namesakes apart among these labels, which are by nomination id."""
         with self._transactions.open_read_session() as session:
             return read_nominee_labels(session, labels)
 
-    def list_nominations(self, wanted: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
+    def list_nominations(self, filters: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
         """Return a page of full nominations, latest year first, then by id."""
-        row = choose_current_or_past_table(wanted)
+        row = choose_current_or_past_table(filters)
         by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
-        selected = row.state if wanted.on is None else select_past_columns(row)
-        statement = select(selected).where(*build_nomination_conditions(wanted, row))
+        selected = row.state if filters.on is None else select_past_columns(row)
+        statement = select(selected).where(*build_nomination_conditions(filters, row))
         with self._transactions.open_read_session() as session:
             found = fetch_page(session, statement, by, cursor, limit)
-            if wanted.on is None:
+            if filters.on is None:
                 return found
-            return Page(read_past_nominations(session, found.items, wanted.on), found.next_cursor)
+            return Page(read_past_nominations(session, found.items, filters.on), found.next_cursor)
 
     def get_nomination_as_of(self, nomination_id: str, day: date) -> Nomination:
         """Return a nomination as of the end of a day. Raises Unknown if it was not proposed yet."""
@@ -326,11 +326,11 @@ class CaseLists(Queries):
 _UNFILTERED = NominationFilter()
 
 
-def build_case_list_row(columns: Iterable[Any]) -> CaseListRow:
-    return CaseListRow(*columns)
+def build_case_index_row(columns: Iterable[Any]) -> CaseIndexRow:
+    return CaseIndexRow(*columns)
 
 
-def with_distinct_titles(session: Session, rows: Iterable[CaseListRow]) -> dict[str, CaseListRow]:
+def with_distinct_titles(session: Session, rows: Iterable[CaseIndexRow]) -> dict[str, CaseIndexRow]:
     """Map ids to the rows, in their order, with namesakes told apart in the titles."""
     by_id = {one.id: one for one in rows}
     titles = read_nominee_labels(session, {id_: one.title for id_, one in by_id.items() if one.title != one.unit_name})
@@ -338,9 +338,9 @@ def with_distinct_titles(session: Session, rows: Iterable[CaseListRow]) -> dict[
 
 
 def _build_facet_count_query(filters: NominationFilter, facet: Facet) -> Select[Any]:
-    row, cases, wheres = choose_count_source(filters)
+    row, cases, conditions = choose_count_source(filters)
     column = getattr(row, _FACET_COLUMNS.get(facet, facet.value))
-    return select(column, cases).where(*wheres).group_by(column).having(cases > 0).order_by(cases.desc(), column)
+    return select(column, cases).where(*conditions).group_by(column).having(cases > 0).order_by(cases.desc(), column)
 
 
 def choose_count_source(
@@ -387,19 +387,23 @@ def build_count_table_conditions(
         row.kind: filters.kind,
         row.subject_kind: filters.subject_kind,
     }
-    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
+    conditions: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if filters.stages:
-        wheres.append(row.stage.in_(filters.stages))
+        conditions.append(row.stage.in_(filters.stages))
         if filters.on and CLOSED_STAGES.issuperset(filters.stages):
-            wheres.append(and_(cast(type[NominationRow], row).is_closed))
+            conditions.append(and_(cast(type[NominationRow], row).is_closed))
     if filters.unit_ids:
-        wheres.append(row.unit_id.in_(filters.unit_ids))
+        conditions.append(row.unit_id.in_(filters.unit_ids))
     if filters.is_open:
         # The partial index on open cases is used only for exactly this condition.
         is_counted = row is NominationCountRow
         cases = cast(type[NominationRow], row)
-        wheres.append(row.stage.not_in(CLOSED_STAGES) if is_counted else ~cases.is_closed)
-    return wheres if filters.visible_to is None else [*wheres, *build_visibility_conditions(filters.visible_to, row)]
+        conditions.append(row.stage.not_in(CLOSED_STAGES) if is_counted else ~cases.is_closed)
+    return (
+        conditions
+        if filters.visible_to is None
+        else [*conditions, *build_visibility_conditions(filters.visible_to, row)]
+    )
 
 
 def build_visibility_conditions(
@@ -442,40 +446,40 @@ def select_visible_account_ids(visibility: Visibility) -> Select[str]:
 
 def _build_non_count_table_filters(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
     """Build a nomination filter's conditions that the precomputed counts table cannot answer."""
-    wheres = build_nomination_text_search(filters.text, filters.units, row)
+    conditions = build_nomination_text_search(filters.text, filters.units, row)
     if filters.ids:
-        wheres.append(row.id.in_(filters.ids))
+        conditions.append(row.id.in_(filters.ids))
     if filters.unit_id and filters.credits_successor_units:
         merged = [unit_id for unit_id, _, to in filters.units.successions if to == filters.unit_id]
-        wheres.append(row.unit_id.in_([filters.unit_id, *merged]))  # an index serves this
-        wheres.append(build_credited_unit_column(filters.units, row) == filters.unit_id)
+        conditions.append(row.unit_id.in_([filters.unit_id, *merged]))  # an index serves this
+        conditions.append(build_credited_unit_column(filters.units, row) == filters.unit_id)
     equal = (
         (row.round_id, filters.round_id),
         (row.occupation, filters.occupation),
         (row.honoured_name, filters.honoured_name),
         (row.is_closed, filters.is_closed),
     )
-    wheres += [column == value for column, value in equal if value]
+    conditions += [column == value for column, value in equal if value]
     if filters.is_free:
-        wheres.append(~row.is_held)
+        conditions.append(~row.is_held)
     if filters.achievement_id:
         achievement = row.state["achievement_id"].as_string()
-        wheres.append(achievement == filters.achievement_id)
+        conditions.append(achievement == filters.achievement_id)
     if filters.late is not None:
-        wheres.append(row.due_at < filters.late)
+        conditions.append(row.due_at < filters.late)
     if filters.due_from is not None:
-        wheres.append(row.due_at >= filters.due_from)
+        conditions.append(row.due_at >= filters.due_from)
     if filters.awaits is not None:
         subjects = select(TaskRow.subject).where(build_recipient_filter(*filters.awaits, TaskRow))
-        wheres.append(literal("nomination:").concat(row.id).in_(subjects))
-    wheres += _build_officer_conditions(row, *filters.officer) if filters.officer else []
+        conditions.append(literal("nomination:").concat(row.id).in_(subjects))
+    conditions += _build_officer_conditions(row, *filters.officer) if filters.officer else []
     for line in filters.counted:
-        wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
+        conditions += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
     if filters.decided is not None:
         first, following = filters.decided[0], filters.decided[1] + timedelta(days=1)
-        wheres.append(row.decided_at >= start_of_day(first))
-        wheres.append(row.decided_at < start_of_day(following))
-    return wheres
+        conditions.append(row.decided_at >= start_of_day(first))
+        conditions.append(row.decided_at < start_of_day(following))
+    return conditions
 
 
 def _build_officer_conditions(

@@ -175,9 +175,9 @@ def _search_rows_by_name(
     subject_type: str,
     row_type: type[BlocRow] | type[AccountRow],
     words: str,
-    *wheres: ColumnElement[bool],
+    *conditions: ColumnElement[bool],
 ) -> Iterator[Found]:
-    query = select(row_type.id, row_type.name).where(*wheres).order_by(row_type.name)
+    query = select(row_type.id, row_type.name).where(*conditions).order_by(row_type.name)
     for subject_id, name in session.execute(query):
         if _contains_all_words(words, subject_id, name):
             yield Found(subject_type, subject_id, name)

@@ -15,9 +15,9 @@ from suyton.adapters.persistence.queries.casework_filters import (
 )
 from suyton.adapters.persistence.queries.nomination_queries import (
     LIST_ROW_COLUMNS,
-    CaseListRow,
+    CaseIndexRow,
     CaseOrder,
-    build_case_list_row,
+    build_case_index_row,
     with_distinct_titles,
 )
 from suyton.adapters.persistence.queries.tasks import TASK_COLUMNS, build_recipient_filter, build_task
@@ -33,7 +33,7 @@ from suyton.domain.task import Task
 @dataclass(frozen=True)
 class Todo:
     task: Task
-    case: CaseListRow | None
+    case: CaseIndexRow | None
     agencies: tuple[str, ...] = ()
     """The agencies that must give their opinion before the task can be done."""
     officer_id: str = ""
@@ -98,7 +98,7 @@ class Todos(Queries):
         self,
         actor: Actor,
         at: datetime,
-        wanted: TodoCategory = TodoCategory(),
+        category: TodoCategory = TodoCategory(),
         order: CaseOrder = CaseOrder.DUE,
         *,
         turned: bool = False,
@@ -109,9 +109,9 @@ class Todos(Queries):
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
         # Choose the page first, without joining the cases if possible: there may be thousands.
-        needs_join = order is CaseOrder.NAME or wanted.award_id
+        needs_join = order is CaseOrder.NAME or category.award_id
         chosen = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
-        chosen = chosen.where(build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(wanted, actor, at))
+        chosen = chosen.where(build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at))
         page = chosen.order_by(*by).offset(start).limit(limit)
         assigned = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
         officer = assigned.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
@@ -119,7 +119,7 @@ class Todos(Queries):
         query = query.where(TaskRow.id.in_(page)).order_by(*by)
         with self._transactions.open_read_session() as session:
             rows = [
-                Todo(build_task(task), build_case_list_row(case_row) if case_row.id else None, (), officer_id or "")
+                Todo(build_task(task), build_case_index_row(case_row) if case_row.id else None, (), officer_id or "")
                 for task, case_row, officer_id in session.execute(query)
             ]
             cases = with_distinct_titles(session, (one.case for one in rows if one.case))

@@ -36,15 +36,15 @@ class AwardFilter:
 
 
 class MostHonouredQueries(Queries):
-    def list_most_honoured(self, wanted: AwardFilter, limit: int) -> list[AwardCount]:
+    def list_most_honoured(self, filters: AwardFilter, limit: int) -> list[AwardCount]:
         """List the people and collectives with the most awards. Others may have as many as the last one."""
-        units = wanted.visible_to.record_unit_ids
+        units = filters.visible_to.record_unit_ids
         stored = select(FactRow.subject_id, func.count()).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
         stored = stored.where(
             FactRow.kind == FactKind.HONOUR,
             FactRow.standing.in_(VALID_HONOUR_STATUSES),
-            *([FactRow.year == wanted.year] if wanted.year else []),
-            *([FactRow.content["award_id"].as_string() == wanted.award_id] if wanted.award_id else []),
+            *([FactRow.year == filters.year] if filters.year else []),
+            *([FactRow.content["award_id"].as_string() == filters.award_id] if filters.award_id else []),
             *([SubjectRow.unit_id.in_(units)] if units is not None else []),
         )
         with self._transactions.open_read_session() as session:
@@ -53,7 +53,7 @@ class MostHonouredQueries(Queries):
             most = Counter[Subject]()
             for record_id, linked in read_linked_records(session, counts).items():
                 person = linked.readable_by(units)
-                if record_id in counts and (not wanted.unit_id or person.newest.unit_id == wanted.unit_id):
+                if record_id in counts and (not filters.unit_id or person.newest.unit_id == filters.unit_id):
                     most[person.newest] += counts[record_id]
             candidates, found = most.most_common(), list[AwardCount]()
             for start in range(0, len(candidates), PEOPLE_PER_QUERY):
@@ -62,7 +62,7 @@ class MostHonouredQueries(Queries):
                 people = [subject for subject, _ in candidates[start : start + PEOPLE_PER_QUERY]]
                 records = build_subject_records(session, read_subject_files(session, people, None, units))
                 found += (
-                    AwardCount(subject, sum(map(wanted.matches, record.honours)))
+                    AwardCount(subject, sum(map(filters.matches, record.honours)))
                     for subject, record in zip(people, records, strict=True)
                 )
                 found = sorted((one for one in found if one.awards), key=lambda one: (-one.awards, one.subject.id))

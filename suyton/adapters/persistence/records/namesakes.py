@@ -36,9 +36,9 @@ def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> l
         for name, body_id, id_ in session.execute(named.where(SubjectRow.plain_name_key.in_(keys))):
             ids[build_plain_name_key(name), body_id].add(id_)
     pairs = [(one, ids[build_plain_name_key(one.name), one.standing_body_id] - {one.id}) for one in records]
-    wanted = {id_ for record, namesake_ids in pairs if namesake_ids for id_ in (record.id, *namesake_ids)}
-    linked = read_linked_records(session, wanted)
-    successors = read_merged_units(session) if wanted else {}
+    record_ids = {id_ for record, namesake_ids in pairs if namesake_ids for id_ in (record.id, *namesake_ids)}
+    linked = read_linked_records(session, record_ids)
+    successors = read_merged_units(session) if record_ids else {}
 
     def compare(record: Subject, other: Subject) -> Resemblance:
         birth = linked[record.id].birth if record.id in linked else ""
@@ -96,10 +96,11 @@ def read_namesakes(
 
 def map_others_named(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
     """Map each case's id to the other records of its nominee's unit that bear the name which a correction gives it."""
-    said = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
-    candidates = load_record_candidates(session, [identity for _, identity in said])
+    identities = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
+    candidates = load_record_candidates(session, [identity for _, identity in identities])
     named = [
-        (case, [one for one in candidates.list_for(identity) if one.id != case.honoured_id]) for case, identity in said
+        (case, [one for one in candidates.list_for(identity) if one.id != case.honoured_id])
+        for case, identity in identities
     ]
     people = map_person_ids(
         session, (id_ for case, some in named for one in some for id_ in (case.honoured_id, one.id))

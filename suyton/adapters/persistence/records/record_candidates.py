@@ -61,8 +61,8 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
         unit_ids = {get_unit_id(identity.unit_id) for identity in batch}
         name_keys = {build_plain_name_key(name) for identity in batch for name in list_names(identity)}
         numbers = {identity.staff_number for identity in batch} - {""}
-        wanted = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(numbers))
-        rows = session.execute(SELECT_SUBJECTS.where(wanted))
+        may_match = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(numbers))
+        rows = session.execute(SELECT_SUBJECTS.where(may_match))
         ids = [row.id for row in rows if get_unit_id(row.unit_id) in unit_ids and row.id not in candidates.by_id]
         linked = read_linked_records(session, ids)
         for person, unit_id in dict.fromkeys(

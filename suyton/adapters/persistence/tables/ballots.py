@@ -44,7 +44,7 @@ class RollRow(Base):
     has_voted: Mapped[bool]
 
 
-class PaperRow(Base):
+class BallotPaperRow(Base):
     """One encrypted paper, keyed by its SHA-256 hash, without a timestamp. Deleted at the count.
 
     On SQLite the table has no row ids, which would reveal the order of casting.

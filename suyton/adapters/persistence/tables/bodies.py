@@ -30,7 +30,7 @@ class OwnPapersRow(Base):
     __tablename__ = "own_papers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
-    said: Mapped[OwnPapers] = mapped_column(Structured(OwnPapers))
+    settings: Mapped[OwnPapers] = mapped_column("said", Structured(OwnPapers))
 
 
 class HandoverRow(Base):

@@ -71,7 +71,7 @@ class CaseRow(StateRow):
     def list_searchable_texts(self, state: Any) -> tuple[str, ...]: ...
 
 
-class NominationListColumns:
+class NominationIndexColumns:
     """The columns of the nomination list, whose values are also stored for each past day."""
 
     round_id: Mapped[str]
@@ -96,7 +96,7 @@ class NominationListColumns:
     outcome: Mapped[str]
 
 
-class NominationRow(NominationListColumns, CaseRow):
+class NominationRow(NominationIndexColumns, CaseRow):
     __tablename__ = "nominations"
     __table_args__ = (
         Index(None, "year", "id"),
@@ -146,7 +146,7 @@ class NominationRow(NominationListColumns, CaseRow):
         return (*names, state.id, state.summary, state.decision_number)
 
 
-class NominationHistoryRow(NominationListColumns, Base):
+class NominationHistoryRow(NominationIndexColumns, Base):
     """A nomination's list columns at the end of each day in the range [``since``, ``until``).
 
     A trigger writes it with each audit entry (``migrations/list_columns.py``).

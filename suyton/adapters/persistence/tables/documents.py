@@ -32,7 +32,7 @@ class DocumentUseRow(Base):
     chain: Mapped[str] = mapped_column(primary_key=True)
 
 
-class ListMappingRow(Base):
+class SpreadsheetMappingRow(Base):
     """How a unit or a province corrected the reading of one kind of list."""
 
     __tablename__ = "list_mappings"

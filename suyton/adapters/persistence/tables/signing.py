@@ -91,7 +91,7 @@ class SigningBatchItemRow(Base):
     facts: Mapped[Json]
 
 
-class ReadPaperRow(Base):
+class ReadDraftRow(Base):
     """A paper that a user has opened on the signing page."""
 
     __tablename__ = "read_papers"

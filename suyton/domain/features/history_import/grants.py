@@ -39,11 +39,11 @@ _RECIPIENTS = (
     r"cá nhân|tập thể|hộ( gia đình)?|cán bộ|công chức|viên chức|lao động|người|cb\w*|cc(vc)?|vc|nl[đd]|giáo viên"
     "|nhân viên|lãnh đạo|quản lý|đơn vị|cơ quan|doanh nghiệp|tác giả|ông|bà|nghỉ hưu|(đang |chuyển )?công tác"
 )
-_GIVERS = (
+_AWARDING_BODIES = (
     "cấp( trên)?|(phó )?chủ tịch|giám đốc|thủ trưởng|thủ tướng|chính phủ|ủy ban nhân dân|tỉnh|thành phố|toàn( quốc)?"
     "|cơ sở|nhà nước|trung ương|đoàn thể|địa phương|hội đồng|thẩm quyền|chuyên môn|tương đương|ngang"
 )
-_KNOWN_WORDS = _GRANTS, _AWARDS, _LISTS, _PERIODS, _RECIPIENTS, _GIVERS
+_KNOWN_WORDS = _GRANTS, _AWARDS, _LISTS, _PERIODS, _RECIPIENTS, _AWARDING_BODIES
 
 _NAME = (
     "tên riêng|huân chương|huy (chương|hiệu)|kỷ niệm chương|giải thưởng|anh hùng|khối|cụm|ngành|tuyến|bậc|bch|l[đd]l[đd]"
@@ -141,7 +141,7 @@ def _mark_proper_names(clause: str) -> str:
 
     def mark(found: re.Match[str]) -> str:
         is_name = found[2].istitle() and not match_start(
-            f"{_GIVERS}|{ANY_AWARD}", normalize_award_phrase(clause[found.end(1) :])
+            f"{_AWARDING_BODIES}|{ANY_AWARD}", normalize_award_phrase(clause[found.end(1) :])
         )
         return f"{found[1]}{'ten rieng ' if clause.isascii() else 'tên riêng '}" if is_name else found[1]
 

@@ -20,7 +20,7 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.decision.signing import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.papers.samples import GRANT, paper_content
 from tests.support.papers.pki import Authority, Issued, write_keys, write_trust
 
@@ -75,11 +75,11 @@ class SigningKit:
 
     def signed_by(self, holder: str, pdf: bytes, at: datetime = AT) -> bytes:
         field = SEAL if holder == OFFICE else SIGNATURE
-        return self.signer.sign(pdf, SigningWish(holder, field, at), SECRET)
+        return self.signer.sign(pdf, SignatureSpec(holder, field, at), SECRET)
 
     def signed_by_wish(self, holder: str, pdf: bytes, secret: str) -> bytes:
         """By any holder in the person's place."""
-        return self.signer.sign(pdf, SigningWish(holder, SIGNATURE, AT), secret)
+        return self.signer.sign(pdf, SignatureSpec(holder, SIGNATURE, AT), secret)
 
     def check(self, after: bytes, by: Issued | None = None) -> SignatureFacts:
         """As for the person's signature on the prepared paper."""

@@ -8,7 +8,7 @@ from pathlib import Path
 from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
 
 from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     APPEARANCES,
     AT,
@@ -33,9 +33,9 @@ def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
     at = AT + timedelta(seconds=5)
     signer = PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at))
-    signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+    signed = signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    return signer.sign(numbered, SigningWish(OFFICE, SEAL, AT), SECRET)
+    return signer.sign(numbered, SignatureSpec(OFFICE, SEAL, AT), SECRET)
 
 
 GOOD = "Signature is Valid."

@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing.authorities import iter_authorities
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import PadesLevel
-from suyton.ports.documents import SIGNATURE, SigningWish
+from suyton.ports.documents import SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.fetching_service import HOUR, Service
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET
 from tests.adapters.documents.signing.sealed_papers import signer_of
@@ -201,7 +201,7 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_d
 
         with time_stamps(stamping, AT) as stamps:
             signer = signer_of(own_kit, stamps, PadesLevel.LONG_TERM)
-            signed = signer.sign(own_kit.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+            signed = signer.sign(own_kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
         assert PdfFileReader(BytesIO(signed)).root["/DSS"]["/OCSPs"]
         checker = PadesChecker(service.trust)
         checker.check_added(own_kit.paper, signed, SIGNATURE, (issued.fingerprint,))

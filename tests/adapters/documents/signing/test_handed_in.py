@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.samples import RENDERER
 from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, catch_refusal_code
 
@@ -33,7 +33,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
     for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (OFFICE, kit.office, SEAL)):
         page = papers.lay_test(BoundCertificate(holder, "bac-kan", issued.described, AT))
-        signed = signer.sign(page, SigningWish(holder, field, AT), SECRET)
+        signed = signer.sign(page, SignatureSpec(holder, field, AT), SECRET)
         checker.check_added(page, signed, field, (issued.fingerprint,))
 
     named.clear()

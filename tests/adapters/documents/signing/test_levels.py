@@ -9,7 +9,7 @@ from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.decision.certificates import Certificate
-from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     APPEARANCES,
     AT,
@@ -44,19 +44,19 @@ def signed_for_long(desk: SigningKit) -> bytes:
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
     with time_stamps(stamping, STAMPED_AT) as answering:
         signer = signer_of(desk, answering, PadesLevel.LONG_TERM)
-        return signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+        return signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
 
 
 @pytest.mark.parametrize("level", WITH_TIME)
 def test_person_and_office_sign_at_every_level_with_an_attested_time(kit, authority, level):
     signer = signer_of(kit, authority, level)
-    signed = signer.sign(kit.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+    signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
     person = kit.check(signed)
     assert (person.level, person.signed_at) == (level.upper(), STAMPED_AT)
     assert person.time_attested
 
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    sealed = signer.sign(numbered, SigningWish(OFFICE, SEAL, AT), SECRET)
+    sealed = signer.sign(numbered, SignatureSpec(OFFICE, SEAL, AT), SECRET)
     kit.checker.check_added(numbered, sealed, SEAL, (kit.office.fingerprint,))
     found = kit.checker.examine(sealed)
     assert found.whole
@@ -71,11 +71,11 @@ def test_a_level_that_needs_a_time_stamp_needs_its_authority(kit):
 
 def test_a_failing_timestamp_authority_stops_signing_and_is_checked_before_numbering(kit, authority):
     signer = signer_of(kit, authority, PadesLevel.TIME)
-    wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
+    spec = SignatureSpec(CHAIRMAN, SIGNATURE, AT)
     authority.is_away = True
     try:
         assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "time_stamp_absent"
-        assert catch_refusal_code(lambda: signer.sign(kit.paper, wish, SECRET)) == "time_stamp_absent"
+        assert catch_refusal_code(lambda: signer.sign(kit.paper, spec, SECRET)) == "time_stamp_absent"
     finally:
         authority.is_away = False
     assert isinstance(signer.ready(CHAIRMAN, SECRET, AT), Certificate)
@@ -85,7 +85,7 @@ def test_an_untrusted_timestamp_attests_nothing(kit, own_kit):
     untrusted = own_kit.authority.issue("TSA lạ", "rsa", stamps_time=True)
     with time_stamps(untrusted, STAMPED_AT) as answering:
         signer = signer_of(kit, answering, PadesLevel.TIME)
-        signed = signer.sign(kit.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+        signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
     (facts,) = kit.checker.examine(signed).signatures
     assert (facts.level, facts.time_attested, facts.signed_at) == ("B-B", False, AT)
     assert facts.fault == ""
@@ -150,10 +150,10 @@ def test_a_file_that_is_no_certificate_is_named(own_kit):
 
 def test_a_revoked_time_stamp_authority_attests_nothing(own_kit):
     stamping = own_kit.authority.issue("TSA", "rsa", stamps_time=True)
-    wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
+    spec = SignatureSpec(CHAIRMAN, SIGNATURE, AT)
     with time_stamps(stamping, STAMPED_AT) as answering:
         signer = signer_of(own_kit, answering, PadesLevel.LONG_TERM)
-        signed = signer.sign(own_kit.paper, wish, SECRET)
+        signed = signer.sign(own_kit.paper, spec, SECRET)
         own_kit.revoke(stamping, AT - timedelta(days=1))
-        assert catch_refusal_code(lambda: signer.sign(own_kit.paper, wish, SECRET)) == "certificate_revoked"
+        assert catch_refusal_code(lambda: signer.sign(own_kit.paper, spec, SECRET)) == "certificate_revoked"
     assert not own_kit.checker.examine(signed).signatures[0].time_attested

@@ -13,7 +13,7 @@ from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing.number_fields import convert_to_pdf_rect
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.domain.errors import EarlierSignatureInvalid
-from suyton.ports.documents import DATE, SEAL, SIGNATURE, SigningWish
+from suyton.ports.documents import DATE, SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     AT,
     CHAIRMAN,
@@ -80,7 +80,7 @@ def test_a_page_may_list_its_annotations_by_reference(kit):
     append_signature_field(revision, SigFieldSpec("Signature1", 0, convert_to_pdf_rect(revision, FREE)))  # type: ignore[arg-type]
     page.get_object()["/Annots"] = revision.add_object(page.get_object()["/Annots"])
     revision.mark_update(page)
-    signed = kit.signer.sign(revision.serialize_pdf(), SigningWish(CHAIRMAN, "Signature1", AT), SECRET)
+    signed = kit.signer.sign(revision.serialize_pdf(), SignatureSpec(CHAIRMAN, "Signature1", AT), SECRET)
     assert kit.check(signed).field == "Signature1"
 
 

@@ -39,7 +39,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         database.cases.record_nomination(samples.proposed("b"))
         back = build_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
         database.cases.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
-        proofs = database.log.build_inclusion_proofs([proposed.state.chain])
+        proofs = database.transparency_log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"
         with build_case_file_zip(proofs, KEY.public_key, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:
             file.write_bytes(packed.read())

@@ -15,18 +15,18 @@ def test_honours_are_counted_by_sort_and_year(database):
         database.cases.record_nomination(awarded)
     database.cases.record_nomination(samples.proposed("u3"))
     samples.store(database, NominationStage.FORWARDED, "u4")
-    figures = database.records.compute_statistics(NominationFilter(year=2023), NOW)
+    figures = database.case_queries.compute_statistics(NominationFilter(year=2023), NOW)
     assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
     of_u2 = NominationFilter(visible_to=Visibility(False, unit_ids=("u2",)))
-    assert database.records.compute_statistics(of_u2, NOW).years == {2023: 1}
+    assert database.case_queries.compute_statistics(of_u2, NOW).years == {2023: 1}
 
 
 def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     for number, (since, due) in enumerate(((0, 10), (40, 45), (100, 400))):
         case = samples.propose(database, f"u{number}")
         samples.send_back(database, case, add_to_now(days=-since), add_to_now(days=-due))
-    figures = database.records.compute_statistics(NominationFilter(year=1999), NOW + timedelta(hours=1))
+    figures = database.case_queries.compute_statistics(NominationFilter(year=1999), NOW + timedelta(hours=1))
     (waiting,) = figures.open
     assert (waiting.under_a_month, waiting.under_three, waiting.longer) == (1, 1, 1)
     assert waiting.oldest == NOW - timedelta(days=100)
@@ -40,7 +40,7 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
     last = build_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
     again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.cases.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
-    pace = database.records.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
+    pace = database.case_queries.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
 
@@ -53,7 +53,7 @@ def test_what_a_province_has_on_hand_is_counted(database):
     database.cases.record_round(samples.opened_round())
     awaiting_council = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.cases.record_sitting(samples.convened((awaiting_council,)))
-    found = database.records.collect_metrics(add_to_now(days=6))
+    found = database.case_queries.collect_metrics(add_to_now(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,
         ("nomination", "returned"): 1,
@@ -63,4 +63,4 @@ def test_what_a_province_has_on_hand_is_counted(database):
     }
     assert found.overdue == {("nomination",): 1, ("sitting",): 1}
     assert found.tasks[("unit_officer",)] == 1 + 3  # the returned one, and three units' sheets
-    assert found.untold_papers == 0
+    assert found.unsignalled_votes == 0

@@ -21,7 +21,7 @@ def build_revocation(key: str, actor: Actor, at: datetime) -> Act:
 def test_a_retried_assignment_is_recorded_once_even_after_it_has_expired(database):
     first = database.accounts.record_signing_assignment(VALID_FOR_AN_HOUR, CHAIRMAN, "give", NOW)
     assert database.accounts.record_signing_assignment(VALID_FOR_AN_HOUR, CHAIRMAN, "give", add_to_now(days=9)) == first
-    assert len(database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}")) == 1
+    assert len(database.case_queries.list_chain_entries(f"assignment:{ASSIGNMENT.id}")) == 1
 
 
 def test_a_retried_revocation_is_recorded_once_and_returns_the_same_receipt(database):
@@ -49,7 +49,7 @@ def test_a_refused_assignment_leaves_nothing_behind(database):
     with pytest.raises(NotAuthorised):
         database.accounts.record_signing_assignment(ASSIGNMENT, SIGNER, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == ()
-    assert database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}") == ()
+    assert database.case_queries.list_chain_entries(f"assignment:{ASSIGNMENT.id}") == ()
 
 
 def test_no_account_may_bear_the_name_of_the_process(database):
@@ -61,7 +61,7 @@ def test_both_acts_are_in_the_audit_log_with_the_signer(database):
     given = database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
     ended = database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, add_to_now(hours=1)))
-    chain = database.records.list_chain_entries(f"assignment:{ASSIGNMENT.id}")
+    chain = database.case_queries.list_chain_entries(f"assignment:{ASSIGNMENT.id}")
     assert [hashed.hash for hashed in chain] == [given.hash, ended.hash]
     assert [hashed.entry.tag for hashed in chain] == ["chairman:assignment:given", "chairman:assignment:revoked"]
     assert {hashed.entry.facts["signer"] for hashed in chain} == {SIGNER.account_id}
@@ -99,8 +99,8 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
     ends = {one.id: one.valid_to for one in database.accounts.list_signing_assignments("bac-kan")}
     assert ends == {"a1": now, "live": now, "inside": now, "after": add_to_now(days=20)}
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", now) is None
-    assert (len(receipts), len(database.records.list_chain_entries("assignment:live"))) == (1, 2)
-    assert list(database.records.find_broken_audit_links()) == []
+    assert (len(receipts), len(database.case_queries.list_chain_entries("assignment:live"))) == (1, 2)
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_revoking_a_future_assignment_leaves_the_current_one(database):

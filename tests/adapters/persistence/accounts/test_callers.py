@@ -14,7 +14,7 @@ def test_every_account_is_identified_in_one_query(database):
     set_up_province(database)
     accounts = database.accounts
     accounts.save_account(Account("no-role", "no-role", "Người mới"), None)
-    provinces = {one.id: one for one in database.records.list_provinces()}
+    provinces = {one.id: one for one in database.case_queries.list_provinces()}
     roles = set()
     for account in accounts.list_accounts():
         token, _ = database.credentials.issue_token(account.id, "test", NOW, None)

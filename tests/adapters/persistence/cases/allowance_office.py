@@ -15,8 +15,8 @@ from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.own_rule_requests import SetAllowance
-from suyton.domain.units.province_procedure import CentreStage
-from suyton.domain.units.province_settings import Centre
+from suyton.domain.units.province_procedure import ProvinceStage
+from suyton.domain.units.province_settings import ProvinceSettings
 from tests.factories.blanks import blank_nomination, pack_of
 from tests.factories.registrar import FILE, PAPER, Registrar
 
@@ -36,7 +36,7 @@ class Office(Registrar):
     def refresh_excesses(self):
         with Transactions(self.database.engine).open_read_session() as session:
             assert list(find_wrong_excess_rows(session)) == []
-        self.database.order.assign_and_get_last_position()
+        self.database.audit_order.assign_and_get_last_position()
         self.database.excesses.refresh()
 
     def use_rules(self, award_id="", **terms):
@@ -49,12 +49,12 @@ class Office(Registrar):
 
     def set_allowance(self, number, **terms):
         """Set the fighters' allowance as the rules page does."""
-        admin, records = self.actor("quan-tri"), self.database.records
+        admin, queries = self.actor("quan-tri"), self.database.case_queries
         request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
         own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.act(admin)
-        council = records.get_council("hoi-dong-tdkt")
-        centre = Centre(records.get_province("bac-kan"), council, CentreStage.STANDING, act.at, rules=own)
-        self.database.centres.apply_request(centre, request, act.key, act.at, self.rulebook)
+        council = queries.get_council("hoi-dong-tdkt")
+        centre = ProvinceSettings(queries.get_province("bac-kan"), council, ProvinceStage.STANDING, act.at, rules=own)
+        self.database.province_settings.apply_request(centre, request, act.key, act.at, self.rulebook)
         self.use_rules(FIGHTER, number=number, **PER_UNIT | terms)
 
     def award(self, case, number):

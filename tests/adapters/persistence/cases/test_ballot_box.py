@@ -9,7 +9,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, tally_ballot
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper
+from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
 from suyton.domain.errors import (
     ActedOnSince,
     AlreadyVoted,
@@ -37,65 +37,65 @@ NO: Choices = dict.fromkeys(YES, Choice.NO)
 @pytest.fixture
 def opened(database: Database) -> Database:
     database.cases.record_round(samples.opened_round())
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     return database
 
 
 def test_a_ballot_is_stored_as_it_was_opened(opened):
-    view = opened.records.get_ballot_view(BALLOT.id)
+    view = opened.case_queries.get_ballot_view(BALLOT.id)
     assert (view.ballot, view.stage, view.tally) == (BALLOT, BallotStage.OPEN, None)
     assert view.turnout == Turnout(BALLOT.id, 0, 3, BALLOT.roll)
-    assert opened.records.list_ballot_views("round:2023.vhxh") == (view,)
-    assert opened.records.list_ballot_views("round:2024.vhxh") == ()
+    assert opened.case_queries.list_ballot_views("round:2023.vhxh") == (view,)
+    assert opened.case_queries.list_ballot_views("round:2024.vhxh") == ()
 
 
 def test_opening_twice_changes_nothing(opened):
-    opened.box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
-    opened.box.open(BALLOT, "open", NOW)
-    assert opened.box.turnout(BALLOT.id).cast == 1
-    assert len(opened.records.list_chain_entries(CHAIN)) == 2
+    opened.ballot_box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
+    opened.ballot_box.open(BALLOT, "open", NOW)
+    assert opened.ballot_box.turnout(BALLOT.id).cast == 1
+    assert len(opened.case_queries.list_chain_entries(CHAIN)) == 2
 
 
 def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
-    receipt = opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1))
-    entry = opened.records.list_chain_entries(CHAIN)[-1]
+    receipt = opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1))
+    entry = opened.case_queries.list_chain_entries(CHAIN)[-1]
     assert (receipt.voter_id, receipt.cast_at) == ("u1", add_to_now(hours=1))
     assert (receipt.sequence, receipt.hash) == (entry.sequence, entry.hash)
     assert (entry.entry.tag, entry.entry.account_id) == ("voter:ballot:cast", "u1")
-    (word,) = opened.outbox.list_pending_updates(10)
+    (word,) = opened.turnout_outbox.list_pending_updates(10)
     assert (word.workflow_id, word.turnout) == ("round:2023.vhxh", Turnout(BALLOT.id, 1, 3))
-    assert [voter.id for voter in opened.box.turnout(BALLOT.id).awaited] == ["u0", "u2"]
+    assert [voter.id for voter in opened.ballot_box.turnout(BALLOT.id).awaited] == ["u0", "u2"]
 
 
 def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened):
-    first = opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    assert opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1)) == first
-    assert opened.box.turnout(BALLOT.id).cast == 1
-    assert len(opened.outbox.list_pending_updates(10)) == 1
-    opened.box.close(BALLOT.id, "close", add_to_now(hours=2))
-    assert opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=3)) == first
+    first = opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    assert opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=1)) == first
+    assert opened.ballot_box.turnout(BALLOT.id).cast == 1
+    assert len(opened.turnout_outbox.list_pending_updates(10)) == 1
+    opened.ballot_box.close(BALLOT.id, "close", add_to_now(hours=2))
+    assert opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(hours=3)) == first
 
 
 def test_a_second_paper_from_the_same_unit_is_refused(opened):
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     other_officer = build_actor("another", (Role.UNIT_OFFICER, "u1"))
     with pytest.raises(AlreadyVoted):
-        opened.box.cast(BALLOT.id, other_officer, NO, "another:k", NOW)
-    assert opened.box.turnout(BALLOT.id).cast == 1
+        opened.ballot_box.cast(BALLOT.id, other_officer, NO, "another:k", NOW)
+    assert opened.ballot_box.turnout(BALLOT.id).cast == 1
 
 
 def test_an_officer_of_two_units_votes_once_for_each(opened):
     both = build_actor("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
-    voted = [opened.box.cast(BALLOT.id, both, YES, f"both:{n}", NOW).voter_id for n in range(2)]
+    voted = [opened.ballot_box.cast(BALLOT.id, both, YES, f"both:{n}", NOW).voter_id for n in range(2)]
     assert voted == ["u0", "u2"]
     with pytest.raises(AlreadyVoted):
-        opened.box.cast(BALLOT.id, both, YES, "both:3", NOW)
+        opened.ballot_box.cast(BALLOT.id, both, YES, "both:3", NOW)
 
 
 def test_a_key_of_somebody_else_gives_no_receipt(opened):
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "k", NOW)
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "k", NOW)
     with pytest.raises(IdempotencyKeyReused):
-        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "k", NOW)
+        opened.ballot_box.cast(BALLOT.id, build_officer("u2"), YES, "k", NOW)
 
 
 REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
@@ -112,94 +112,94 @@ REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
 @pytest.mark.parametrize(("fault", "actor", "choices", "hour"), REFUSED)
 def test_a_paper_that_may_not_go_in_leaves_no_trace(opened, fault, actor, choices, hour):
     with pytest.raises(fault):
-        opened.box.cast(BALLOT.id, actor, choices, "k", add_to_now(hours=hour))
-    assert opened.box.turnout(BALLOT.id).cast == 0
-    assert opened.outbox.list_pending_updates(10) == ()
-    assert len(opened.records.list_chain_entries(CHAIN)) == 1
+        opened.ballot_box.cast(BALLOT.id, actor, choices, "k", add_to_now(hours=hour))
+    assert opened.ballot_box.turnout(BALLOT.id).cast == 0
+    assert opened.turnout_outbox.list_pending_updates(10) == ()
+    assert len(opened.case_queries.list_chain_entries(CHAIN)) == 1
 
 
 def test_a_ballot_that_is_not_there_is_unknown(database):
     with pytest.raises(Unknown):
-        database.box.cast("x", build_officer("u1"), YES, "k", NOW)
+        database.ballot_box.cast("x", build_officer("u1"), YES, "k", NOW)
     with pytest.raises(Unknown):
-        database.box.turnout("x")
+        database.ballot_box.turnout("x")
 
 
 def test_a_closed_box_takes_no_paper_and_closing_again_says_the_same(opened):
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    closed = opened.box.close(BALLOT.id, "close", add_to_now(hours=1))
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    closed = opened.ballot_box.close(BALLOT.id, "close", add_to_now(hours=1))
     assert closed.cast == 1
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(hours=1))
+        opened.ballot_box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(hours=1))
     with pytest.raises(BallotClosed):
-        opened.box.extend(BALLOT.id, add_to_now(days=9), "extend", add_to_now(hours=1))
-    assert opened.box.close(BALLOT.id, "close", add_to_now(hours=2)) == closed
+        opened.ballot_box.extend(BALLOT.id, add_to_now(days=9), "extend", add_to_now(hours=1))
+    assert opened.ballot_box.close(BALLOT.id, "close", add_to_now(hours=2)) == closed
 
 
 def test_papers_are_given_from_a_closed_box_only(opened):
     receipts = [
-        opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW),
-        opened.box.cast(BALLOT.id, build_officer("u2"), NO, "u2:k", NOW),
+        opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW),
+        opened.ballot_box.cast(BALLOT.id, build_officer("u2"), NO, "u2:k", NOW),
     ]
     with pytest.raises(WrongStage):
-        opened.box.papers(BALLOT.id)
-    opened.box.close(BALLOT.id, "close", NOW)
-    box = opened.box.papers(BALLOT.id)
+        opened.ballot_box.papers(BALLOT.id)
+    opened.ballot_box.close(BALLOT.id, "close", NOW)
+    box = opened.ballot_box.papers(BALLOT.id)
     assert box.sealed == tuple(sorted(receipt.paper for receipt in receipts))
-    assert sorted(box.papers, key=str) == [PublishedPaper(dict(NO)), PublishedPaper(dict(YES))]
+    assert sorted(box.papers, key=str) == [PublishedBallotPaper(dict(NO)), PublishedBallotPaper(dict(YES))]
 
 
 def test_the_count_is_stored_and_published_with_its_entry(opened):
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     published = _count([YES], ("ab" * 32,))
     with pytest.raises(WrongStage):
-        opened.box.record_count(published, "count", NOW)
-    opened.box.close(BALLOT.id, "close", NOW)
+        opened.ballot_box.record_count(published, "count", NOW)
+    opened.ballot_box.close(BALLOT.id, "close", NOW)
     with pytest.raises(WrongStage):
-        opened.box.published(BALLOT.id)
-    assert opened.box.tally(BALLOT.id) is None
-    opened.box.record_count(published, "count", NOW)
-    opened.box.record_count(published, "count", NOW)
-    view = opened.records.get_ballot_view(BALLOT.id)
+        opened.ballot_box.published(BALLOT.id)
+    assert opened.ballot_box.tally(BALLOT.id) is None
+    opened.ballot_box.record_count(published, "count", NOW)
+    opened.ballot_box.record_count(published, "count", NOW)
+    view = opened.case_queries.get_ballot_view(BALLOT.id)
     assert (view.stage, view.tally) == (BallotStage.COUNTED, published.tally)
-    assert opened.box.tally(BALLOT.id) == published.tally
-    assert opened.box.published(BALLOT.id) == published
-    counted = opened.records.list_chain_entries(CHAIN)[-1].entry
+    assert opened.ballot_box.tally(BALLOT.id) == published.tally
+    assert opened.ballot_box.published(BALLOT.id) == published
+    counted = opened.case_queries.list_chain_entries(CHAIN)[-1].entry
     assert counted.facts["published"] == count_file.hash_count_text(count_file.serialize_published_count(published))
-    tags = [hashed.entry.tag for hashed in opened.records.list_chain_entries(CHAIN)]
+    tags = [hashed.entry.tag for hashed in opened.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["process:ballot:opened", "voter:ballot:cast", "process:ballot:closed", "process:ballot:counted"]
 
 
 def _count(papers: list[Choices], paper_hashes: tuple[str, ...]) -> PublishedCount:
-    opened = tuple(PublishedPaper(paper) for paper in papers)
+    opened = tuple(PublishedBallotPaper(paper) for paper in papers)
     return PublishedCount(BALLOT, paper_hashes, opened, (), (), tally_ballot(BALLOT, papers))
 
 
 def test_an_extension_keeps_the_box_open_longer(opened):
-    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
-    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
-    assert opened.records.get_ballot_view(BALLOT.id).ballot.closes_at == add_to_now(days=4)
-    assert len(opened.records.list_chain_entries(CHAIN)) == 3
+    opened.ballot_box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.ballot_box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
+    assert opened.case_queries.get_ballot_view(BALLOT.id).ballot.closes_at == add_to_now(days=4)
+    assert len(opened.case_queries.list_chain_entries(CHAIN)) == 3
 
 
 def test_an_extension_applies_where_papers_were_cast_before_it(opened):
-    opened.box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
-    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
+    opened.ballot_box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
+    opened.ballot_box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", add_to_now(days=3))
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(days=4))
+        opened.ballot_box.cast(BALLOT.id, build_officer("u2"), YES, "u2:k", add_to_now(days=4))
 
 
 def test_each_voter_has_a_task_until_the_paper_is_in(opened):
-    task = opened.records.list_user_tasks(build_officer("u1"), NOW)[0]
+    task = opened.case_queries.list_user_tasks(build_officer("u1"), NOW)[0]
     assert (task.act, task.until, task.subject) == ("cast", add_to_now(days=2), CHAIN)
-    opened.box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
-    assert {task.until for task in opened.records.list_case_tasks(CHAIN)} == {add_to_now(days=4)}
-    opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    assert [task.scope_id for task in opened.records.list_case_tasks(CHAIN)] == ["u0", "u2"]
-    opened.box.close(BALLOT.id, "close", NOW)
-    assert opened.records.list_case_tasks(CHAIN) == ()
+    opened.ballot_box.extend(BALLOT.id, add_to_now(days=4), "extend", NOW)
+    assert {task.until for task in opened.case_queries.list_case_tasks(CHAIN)} == {add_to_now(days=4)}
+    opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    assert [task.scope_id for task in opened.case_queries.list_case_tasks(CHAIN)] == ["u0", "u2"]
+    opened.ballot_box.close(BALLOT.id, "close", NOW)
+    assert opened.case_queries.list_case_tasks(CHAIN) == ()
 
 
 def _council_ballot() -> Ballot:
@@ -208,15 +208,15 @@ def _council_ballot() -> Ballot:
 
 
 def test_a_council_member_votes_in_person(database):
-    database.box.open(_council_ballot(), "open", NOW)
+    database.ballot_box.open(_council_ballot(), "open", NOW)
     member = build_actor("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
     other = build_actor("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
-    assert [task.account_id for task in database.records.list_user_tasks(member, NOW)] == ["uv-1"]
-    assert database.records.list_user_tasks(other, NOW) == ()
-    database.box.cast("s-1.b1", member, YES, "uv-1:k", NOW)
-    assert database.records.list_user_tasks(member, NOW) == ()
+    assert [task.account_id for task in database.case_queries.list_user_tasks(member, NOW)] == ["uv-1"]
+    assert database.case_queries.list_user_tasks(other, NOW) == ()
+    database.ballot_box.cast("s-1.b1", member, YES, "uv-1:k", NOW)
+    assert database.case_queries.list_user_tasks(member, NOW) == ()
     with pytest.raises(NotOnRoll):
-        database.box.cast("s-1.b1", other, YES, "uv-9:k", NOW)
+        database.ballot_box.cast("s-1.b1", other, YES, "uv-9:k", NOW)
 
 
 def test_a_member_who_has_left_is_awaited_in_vain(database):
@@ -225,18 +225,18 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
         database.accounts.save_account(Account(login, login, login), "mật khẩu")
         seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, add_to_now(days=1) if number == 2 else None)
         database.accounts.add_appointment(login, seat)
-    database.box.open(_council_ballot(), "open", NOW)
-    assert database.records.list_ex_members_with_vote_tasks(NOW) == {}
-    assert database.records.list_ex_members_with_vote_tasks(add_to_now(days=1)) == {"sitting:s-1": ("uv-2",)}
+    database.ballot_box.open(_council_ballot(), "open", NOW)
+    assert database.case_queries.list_ex_members_with_vote_tasks(NOW) == {}
+    assert database.case_queries.list_ex_members_with_vote_tasks(add_to_now(days=1)) == {"sitting:s-1": ("uv-2",)}
 
 
 def test_the_outbox_forgets_what_was_sent(opened):
     for unit_id in ("u0", "u1", "u2"):
-        opened.box.cast(BALLOT.id, build_officer(unit_id), YES, f"{unit_id}:k", NOW)
-    words = opened.outbox.list_pending_updates(2)
+        opened.ballot_box.cast(BALLOT.id, build_officer(unit_id), YES, f"{unit_id}:k", NOW)
+    words = opened.turnout_outbox.list_pending_updates(2)
     assert [word.turnout.cast for word in words] == [1, 2]
-    opened.outbox.delete_sent_updates([word.id for word in words])
-    assert [word.turnout.cast for word in opened.outbox.list_pending_updates(10)] == [3]
+    opened.turnout_outbox.delete_sent_updates([word.id for word in words])
+    assert [word.turnout.cast for word in opened.turnout_outbox.list_pending_updates(10)] == [3]
 
 
 MARKED = replace(RULE, quota=None, form=PaperForm.CHOOSE, choose_at_most=1, tie=TieRule.CASTING)
@@ -246,23 +246,23 @@ CHOSEN = replace(BALLOT, rules=(replace(BALLOT.rules[0], rule=MARKED),))
 @pytest.fixture
 def marking(database: Database) -> Database:
     database.cases.record_round(samples.opened_round())
-    database.box.open(CHOSEN, "open", NOW)
+    database.ballot_box.open(CHOSEN, "open", NOW)
     return database
 
 
 def test_a_ballots_own_rules_are_stored_with_it(marking):
-    assert marking.records.get_ballot_view(BALLOT.id).ballot == CHOSEN
+    assert marking.case_queries.get_ballot_view(BALLOT.id).ballot == CHOSEN
 
 
 def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(marking):
     first, second = YES
     with pytest.raises(TooManyMarks):
-        marking.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    assert marking.box.turnout(BALLOT.id).cast == 0
-    marking.box.cast(BALLOT.id, build_officer("u1"), {second: Choice.YES}, "u1:again", NOW)
-    marking.box.cast(BALLOT.id, build_officer("u2"), {}, "u2:k", NOW)
-    marking.box.close(BALLOT.id, "close", add_to_now(hours=1))
-    opened = marking.box.papers(BALLOT.id).papers
+        marking.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    assert marking.ballot_box.turnout(BALLOT.id).cast == 0
+    marking.ballot_box.cast(BALLOT.id, build_officer("u1"), {second: Choice.YES}, "u1:again", NOW)
+    marking.ballot_box.cast(BALLOT.id, build_officer("u2"), {}, "u2:k", NOW)
+    marking.ballot_box.close(BALLOT.id, "close", add_to_now(hours=1))
+    opened = marking.ballot_box.papers(BALLOT.id).papers
     papers = sorted((paper.choices for paper in opened), key=str)
     assert papers == [{first: Choice.NO, second: Choice.NO}, {first: Choice.NO, second: Choice.YES}]
 
@@ -272,17 +272,17 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     first, second = BALLOT.slate
     itself = replace(BALLOT, rules=(rule,), slate=(replace(first, unit_id="u1"), second))
     database.cases.record_round(samples.opened_round())
-    database.box.open(itself, "open", NOW)
-    assert database.records.get_ballot_view(BALLOT.id).ballot == itself
+    database.ballot_box.open(itself, "open", NOW)
+    assert database.case_queries.get_ballot_view(BALLOT.id).ballot == itself
     with pytest.raises(OwnLine):
-        database.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    database.box.cast(BALLOT.id, build_officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)
+        database.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    database.ballot_box.cast(BALLOT.id, build_officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)
     with pytest.raises(PaperIncomplete):
-        database.box.cast(BALLOT.id, build_officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
+        database.ballot_box.cast(BALLOT.id, build_officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
 
 
 def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
-    box, (first, *others) = opened.box, BALLOT.roll
+    box, (first, *others) = opened.ballot_box, BALLOT.roll
     late = replace(BALLOT, roll=(*others, Voter("late", "Late")))
     for _ in range(2):  # the same again changes nothing
         box.change_roll(late, "k", NOW)
@@ -296,6 +296,6 @@ def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
 
 def test_a_box_that_was_opened_by_mistake_takes_no_papers(opened):
     for _ in range(2):
-        opened.box.call_off(BALLOT.id, "k", NOW)
+        opened.ballot_box.call_off(BALLOT.id, "k", NOW)
     with pytest.raises(BallotClosed):
-        opened.box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+        opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)

@@ -30,7 +30,7 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
     )
     receipt = database.cases.record_nomination(full)
     assert database.cases.nomination(full.state.id) == full.state
-    (hashed,) = database.records.list_chain_entries(full.state.chain)
+    (hashed,) = database.case_queries.list_chain_entries(full.state.chain)
     stored_fields = {name: getattr(hashed.entry, name) for name in ("state_sum", "salt", "told_sum")}
     assert hashed.entry == replace(full.entry, **stored_fields)
     assert (receipt.sequence, receipt.key, receipt.stage, receipt.at) == (1, "k1", "in_bloc", NOW)
@@ -40,8 +40,8 @@ def test_a_nomination_delivered_twice_is_recorded_once(database):
     step = samples.proposed()
     first = database.cases.record_nomination(step)
     assert database.cases.record_nomination(step) == first
-    assert len(database.records.list_chain_entries(step.state.chain)) == 1
-    assert database.records.find_act_receipt(step.state.chain, "k1") == first
+    assert len(database.case_queries.list_chain_entries(step.state.chain)) == 1
+    assert database.case_queries.find_act_receipt(step.state.chain, "k1") == first
 
 
 def test_a_key_used_for_another_act_is_refused(database):
@@ -55,7 +55,7 @@ def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
     case = samples.propose(database)
     with pytest.raises(StaleRevision):
         database.cases.record_nomination(samples.proposed(key="k2"))
-    assert len(database.records.list_chain_entries(case.chain)) == 1
+    assert len(database.case_queries.list_chain_entries(case.chain)) == 1
 
 
 def test_papers_that_leave_a_dossier_leave_the_table(database):
@@ -86,7 +86,7 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database):
     receipt = database.cases.record_round(full)
     assert database.cases.record_round(full) == receipt
     assert database.cases.round(full.state.id) == full.state
-    assert database.records.get_round(full.state.id) == full.state
+    assert database.case_queries.get_round(full.state.id) == full.state
 
 
 def test_a_second_ballot_replaces_the_slate_of_the_first(database):
@@ -99,7 +99,7 @@ def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     again = apply_request(first.state, ExtendScoring(LEADER, add_to_now(days=40), "Bầu lại"), "two")
     again = samples.altered(again, slate=both[1:], tally=None)
     database.cases.record_round(again)
-    assert database.records.get_round(step.state.id).slate == both[1:]
+    assert database.case_queries.get_round(step.state.id).slate == both[1:]
 
 
 def test_a_score_is_found_in_the_history_of_its_unit(database):
@@ -108,7 +108,7 @@ def test_a_score_is_found_in_the_history_of_its_unit(database):
     scored = samples.scored(opened.state, "u1", "98.5", "score")
     named = replace(scored, entry=replace(scored.entry, facts={"unit": "u1", "score": "98.5"}))
     database.cases.record_round(named)
-    found = database.records.list_audit_entries(HistoryFilter(unit_id="u1")).items
+    found = database.case_queries.list_audit_entries(HistoryFilter(unit_id="u1")).items
     assert [hashed.entry.key for hashed in found] == ["score"]
 
 
@@ -135,4 +135,4 @@ def test_the_workflow_records_acts_as_people_do(database):
     slated = nomination.apply_nomination_act(case, NominationAct.PLACE_ON_SLATE, Act("w1", SYSTEM_ACTOR, NOW))
     receipt = database.cases.record_nomination(slated)
     assert (receipt.sequence, receipt.stage) == (2, "in_ballot")
-    assert database.records.list_chain_entries(case.chain)[1].entry.role == Role.PROCESS
+    assert database.case_queries.list_chain_entries(case.chain)[1].entry.role == Role.PROCESS

@@ -44,7 +44,7 @@ def test_an_agenda_lists_only_nominations_that_await_the_council(database):
         database.cases.record_sitting(samples.convened((early,)))
     with pytest.raises(Unknown):
         database.cases.record_sitting(samples.convened((samples.new_nomination("x"),)))
-    assert database.records.list_chain_entries("sitting:s-1") == ()
+    assert database.case_queries.list_chain_entries("sitting:s-1") == ()
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database):

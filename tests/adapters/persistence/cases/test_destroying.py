@@ -40,13 +40,13 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database):
     destroying = apply_request(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
     receipt = database.cases.record_nomination(destroying)
     assert database.cases.record_nomination(destroying) == receipt
-    earlier, act = database.records.list_chain_entries(first.state.chain)
+    earlier, act = database.case_queries.list_chain_entries(first.state.chain)
     assert (earlier.entry.account_name, earlier.entry.reason, earlier.entry.attachments) == ("", "", ())
     assert (earlier.entry.tag, earlier.entry.account_id) == (first.entry.tag, first.entry.account_id)
     assert act.entry.reason == WHY
-    left = database.records.get_nomination(first.state.id)
+    left = database.case_queries.get_nomination(first.state.id)
     assert (left.summary, left.dossier, left.stage) == ("", (), NominationStage.REFUSED)
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
     with pytest.raises(DossierDestroyed):
         apply_request(left, Complain(samples.build_officer("ban-dan-toc"), "Chưa đúng"), "complain")
 
@@ -101,7 +101,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     repository, records = sqlite_database.cases, sqlite_database.subject_records
     officer, paper = samples.build_officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
-    sqlite_database.handed_in.record_upload(paper, officer.account_id, paper.name, NOW)
+    sqlite_database.uploads.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
     step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, proposing)
     refused = samples.altered(step, stage=NominationStage.REFUSED)
@@ -113,7 +113,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     repository.record_nomination(apply_request(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
     assert named(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
@@ -187,9 +187,9 @@ def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
         {case.id: NAME, "n-p2": "Lý Văn Khác"},
         {case.id: BulkActResult("already_proposed", {"name": NAME})},
     )
-    database.personal.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
+    database.user_data.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
     destroy(database, case)
-    left = database.personal.get_bulk_act("a", "b")
+    left = database.user_data.get_bulk_act("a", "b")
     assert (left.names, left.results, left.case_ids) == ({"n-p2": "Lý Văn Khác"}, {}, ("n-p2",))
 
 
@@ -198,10 +198,10 @@ def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
         return BulkAct(id_, "a", "propose", (), "/", NOW + timedelta(days=days), names={"x": NAME})
 
     for id_, days in (("first", 0), ("next", 59), ("last", 61)):
-        database.personal.begin_bulk_act(many(id_, days))
+        database.user_data.begin_bulk_act(many(id_, days))
     with pytest.raises(Unknown):
-        database.personal.get_bulk_act("a", "first")
-    assert database.personal.get_bulk_act("a", "next").names == {"x": NAME}
+        database.user_data.get_bulk_act("a", "first")
+    assert database.user_data.get_bulk_act("a", "next").names == {"x": NAME}
 
 
 def named(database: Database) -> list[tuple[str, str]]:

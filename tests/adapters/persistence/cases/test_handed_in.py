@@ -8,7 +8,7 @@ from tests.factories.sheets import PROOF
 
 
 def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
-    handed_in = database.handed_in
+    handed_in = database.uploads
     handed_in.record_upload(PAPER, "so-y-te", "Tờ trình.pdf", NOW)
     handed_in.record_upload(PAPER, "so-y-te", "bản khác.pdf", add_to_now(hours=1))
     handed_in.record_upload(PAPER, "ban-dan-toc", "Của tôi.pdf", add_to_now(hours=2))
@@ -19,7 +19,7 @@ def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
 
 
 def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
-    handed_in, other = database.handed_in, replace(PAPER, sha256="0" * 64, size=5)
+    handed_in, other = database.uploads, replace(PAPER, sha256="0" * 64, size=5)
     for file in (PAPER, other):
         handed_in.record_upload(file, "so-y-te", "Tờ trình.pdf", NOW)
     assert handed_in.count_unused_bytes("so-y-te", NOW) == PAPER.size + 5
@@ -37,12 +37,12 @@ def test_a_case_that_names_a_file_is_found_by_it(database):
     for step in (one, other, one):
         database.cases.record_nomination(step)
     chains = (one.state.chain, other.state.chain)
-    assert database.handed_in.list_referring_chains(PAPER.sha256) == chains
-    assert database.handed_in.list_referring_chains("0" * 64) == ()
+    assert database.uploads.list_referring_chains(PAPER.sha256) == chains
+    assert database.uploads.list_referring_chains("0" * 64) == ()
 
 
 def test_a_score_sheet_names_its_evidence_for_the_round(database):
     round_ = with_table(database)
     filled = self_scored(round_)
     database.cases.record_round(filled, filled.sheets)
-    assert database.handed_in.list_referring_chains(PROOF.sha256) == (round_.chain,)
+    assert database.uploads.list_referring_chains(PROOF.sha256) == (round_.chain,)

@@ -59,7 +59,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
         first_opinions=(replace(opinion, remark="Lần đầu"),),
     )
     database.cases.record_sitting(full)
-    assert database.records.get_sitting("s-1") == full.state
+    assert database.case_queries.get_sitting("s-1") == full.state
 
 
 def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
@@ -84,7 +84,7 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
         meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm", "Trần Thị Ghi")),
     )
     database.cases.record_sitting(replace(step, state=full))
-    assert database.records.get_sitting("s-1") == full
+    assert database.case_queries.get_sitting("s-1") == full
     assert database.cases.sitting("s-1") == full
 
 
@@ -94,10 +94,10 @@ def test_a_decision_is_stored_with_its_recipients(database):
     recorded = database.cases.record_decision(step)
     assert database.cases.record_decision(step) == recorded
     assert recorded.decision == step.state
-    assert database.records.get_decision("d-1") == step.state
+    assert database.case_queries.get_decision("d-1") == step.state
     back = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(back)
-    assert database.records.get_decision("d-1") == back.state
+    assert database.case_queries.get_decision("d-1") == back.state
 
 
 def _signing(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
@@ -116,8 +116,8 @@ def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     step = _numbering(database, 1)
     recorded = database.cases.record_decision(step)
     assert recorded.decision.number == "01/QĐ-UBND"
-    assert database.records.get_decision("d-1") == recorded.decision
-    assert database.records.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
+    assert database.case_queries.get_decision("d-1") == recorded.decision
+    assert database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
     assert database.cases.record_decision(step) == recorded
     second = database.cases.record_decision(_numbering(database, 2))
     assert second.decision.number == "02/QĐ-UBND"
@@ -132,13 +132,13 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
         return database.cases.record_decision(step).decision
 
     first = give(1, 2051, 340)
-    facts = database.records.list_chain_entries("decision:d-1")[-1].entry.facts
+    facts = database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number"], facts["passed_over"]) == ("2051/QĐ-UBND", "1 - 2050")
     assert facts["golden_number"] == "340"
-    assert database.records.peek_next_decision_number(first, NOW.year) == "2052/QĐ-UBND"
+    assert database.case_queries.peek_next_decision_number(first, NOW.year) == "2052/QĐ-UBND"
     then = give(2)
     assert then.number == "2052/QĐ-UBND"
-    assert "passed_over" not in database.records.list_chain_entries("decision:d-2")[-1].entry.facts
+    assert "passed_over" not in database.case_queries.list_chain_entries("decision:d-2")[-1].entry.facts
     golden = [one.golden_number for one in (*first.standing, *then.standing)]
     assert golden == list(range(340, 340 + len(golden))), "the golden book goes on too"
     with pytest.raises(NumberTaken):
@@ -154,25 +154,25 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     first = record(_numbering(database, 1)).decision
 
     def put_right(number: int) -> Step[Decision]:
-        case = database.records.get_decision(first.id)
+        case = database.case_queries.get_decision(first.id)
         renumber = Renumber(samples.CLERK, number, "Gõ nhầm")
         return samples.apply_request(case, renumber, f"{case.id}:renumber:{number}", NOW)
 
     assert record(put_right(3100)).decision.number == "3100/QĐ-UBND"
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
-    facts = database.records.list_chain_entries("decision:d-1")[-1].entry.facts
+    facts = database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number_before"], facts["number"]) == ("3100/QĐ-UBND", "3128/QĐ-UBND")
     assert record(_numbering(database, 2)).decision.number == "3129/QĐ-UBND"
     with pytest.raises(NumberTaken):
         record(put_right(3129))
-    assert database.records.get_decision(first.id).number == "3128/QĐ-UBND"
+    assert database.case_queries.get_decision(first.id).number == "3128/QĐ-UBND"
 
 
 def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
-        session.add(OwnPapersRow(province_id="bac-kan", said=shared))
+        session.add(OwnPapersRow(province_id="bac-kan", settings=shared))
     signed = database.cases.record_decision(_signing(database, 1, NOW)).decision
     with pytest.raises(NumberMissing):
         database.cases.record_decision(samples.numbered(signed))
@@ -198,7 +198,7 @@ def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, add_to_now(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.cases.record_decision(step)
-    assert database.records.get_decision("d-1").stage is DecisionStage.IN_SIGNING
+    assert database.case_queries.get_decision("d-1").stage is DecisionStage.IN_SIGNING
     database.accounts.record_signing_assignment(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
     signed = samples.altered(step, assignment_id="a2")
     assert database.cases.record_decision(signed).decision.stage is DecisionStage.SIGNED

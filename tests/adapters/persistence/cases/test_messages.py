@@ -29,7 +29,7 @@ class Bloc:
         self.there = there = replace(Registrar.begin(database), keeps_messages=True)
         awards = (replace(one, bloc_ballot=replace(one.bloc_ballot, quota=None)) for one in there.rulebook.awards)
         there.rulebook = replace(there.rulebook, awards=tuple(awards))
-        self.records, self.messages = database.records, database.messages
+        self.records, self.messages = database.case_queries, database.messages
         self.leader = self.records.get_bloc_year("vhxh", 2023).leader_unit_id
         self.adopted = there.scored(there.round("vhxh", 2023, self.leader), self.leader)
         self.units = [line.unit_id for line in self.adopted.scores]
@@ -127,7 +127,7 @@ def test_a_refused_message_leaves_a_trace_and_one_reply_and_never_applies(bloc):
 
 
 def test_a_box_is_closed_only_on_the_stored_state_with_no_withdrawal_waiting(bloc):
-    box, now, round_ = bloc.there.database.box, bloc.there.now, bloc.open_ballot()
+    box, now, round_ = bloc.there.database.ballot_box, bloc.there.now, bloc.open_ballot()
     assert not box.is_slate_settled(round_.chain)
     bloc.take_all(round_)
     assert box.is_slate_settled(round_.chain)

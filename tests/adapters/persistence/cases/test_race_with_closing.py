@@ -48,7 +48,7 @@ class Race:
 
     def send(self, database: Database, sent: Sent) -> None:
         try:
-            receipt = database.box.cast(BALLOT.id, build_officer(sent.voter_id), sent.choices, sent.key, NOW)
+            receipt = database.ballot_box.cast(BALLOT.id, build_officer(sent.voter_id), sent.choices, sent.key, NOW)
         except (AlreadyVoted, BallotClosed) as refusal:
             self.refused[sent].append(refusal)
         else:
@@ -56,7 +56,7 @@ class Race:
 
 
 def close(database: Database) -> None:
-    database.box.close(BALLOT.id, "close", NOW)
+    database.ballot_box.close(BALLOT.id, "close", NOW)
 
 
 def requests() -> list[Sent]:
@@ -99,12 +99,14 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     everyone_got_one_answer(raced)
     refusals = [one for answers in raced.refused.values() for one in answers]
     assert any(isinstance(one, BallotClosed) for one in refusals)  # the closing came in between
-    in_box = database.box.papers(BALLOT.id).sealed
+    in_box = database.ballot_box.papers(BALLOT.id).sealed
     published = counted(database)
     receipts = {receipt.paper: receipt for given in raced.given.values() for receipt in given}
-    marked = database.box.turnout(BALLOT.id)
+    marked = database.ballot_box.turnout(BALLOT.id)
     casts = [
-        hashed for hashed in database.records.list_chain_entries(f"ballot:{BALLOT.id}") if hashed.entry.tag == CAST_TAG
+        hashed
+        for hashed in database.case_queries.list_chain_entries(f"ballot:{BALLOT.id}")
+        if hashed.entry.tag == CAST_TAG
     ]
     assert set(in_box) == set(published.sealed) == set(receipts)
     assert len(in_box) == len(published.sealed) == marked.cast == len(casts) == len(raced.given)
@@ -114,7 +116,7 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     assert [(one.sequence, one.hash) for one in casts] == sorted(
         (receipt.sequence, receipt.hash) for receipt in receipts.values()
     )
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
     holds_what_was_acknowledged(published, [sent.choices for sent in raced.given])
 
 
@@ -135,9 +137,9 @@ def everyone_got_one_answer(raced: Race) -> None:
 def counted(database: Database) -> PublishedCount:
     """Count as the workflow does, with the activity delivered twice."""
     count_input = BallotCount(BALLOT, (), (), "count", NOW)
-    hands = BallotActivities(database.box)
+    hands = BallotActivities(database.ballot_box)
     assert hands.count_box(count_input) == hands.count_box(count_input)
-    return database.box.published(BALLOT.id)
+    return database.ballot_box.published(BALLOT.id)
 
 
 def holds_what_was_acknowledged(published: PublishedCount, known: list[Choices]) -> None:

@@ -25,7 +25,7 @@ def test_of_two_writers_at_one_revision_one_wins(database):
     done, errors = race([partial(database.cases.record_nomination, step) for step in steps])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision]
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_of_two_writers_at_a_later_revision_one_wins(database):
@@ -35,11 +35,11 @@ def test_of_two_writers_at_a_later_revision_one_wins(database):
     done, errors = race([partial(database.cases.record_nomination, one) for one in returns])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision] * 5
-    assert len(database.records.list_chain_entries(case.chain)) == 2
+    assert len(database.case_queries.list_chain_entries(case.chain)) == 2
 
 
 def test_two_services_on_one_database_write_in_turn(database, database_url):
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     with Database.connect(database_url) as other:
         services = (database, other)
         casts = [
@@ -49,7 +49,7 @@ def test_two_services_on_one_database_write_in_turn(database, database_url):
         done, errors = race(casts)
     assert errors == []
     assert sorted(receipt.sequence for receipt in done) == list(range(2, len(BALLOT.roll) + 2))
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
@@ -57,39 +57,39 @@ def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
     done, errors = race([partial(database.cases.record_nomination, step)] * 8)
     assert errors == []
     assert len(set(done)) == 1
-    assert len(database.records.list_chain_entries(step.state.chain)) == 1
+    assert len(database.case_queries.list_chain_entries(step.state.chain)) == 1
 
 
 def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
-    database.box.open(BALLOT, "open", NOW)
-    casts = [partial(database.box.cast, BALLOT.id, build_officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
+    database.ballot_box.open(BALLOT, "open", NOW)
+    casts = [partial(database.ballot_box.cast, BALLOT.id, build_officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
     done, errors = race(casts)
     assert len(done) == 1
     assert {type(error) for error in errors} == {AlreadyVoted}
     assert len(errors) == 49
-    assert database.box.close(BALLOT.id, "close", NOW).cast == 1
-    assert len(database.box.papers(BALLOT.id).papers) == 1
+    assert database.ballot_box.close(BALLOT.id, "close", NOW).cast == 1
+    assert len(database.ballot_box.papers(BALLOT.id).papers) == 1
 
 
 def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
-    database.box.open(BALLOT, "open", NOW)
-    cast = partial(database.box.cast, BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
+    cast = partial(database.ballot_box.cast, BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     done, errors = race([cast] * 20)
     assert errors == []
     assert len(set(done)) == 1
-    assert database.box.turnout(BALLOT.id).cast == 1
+    assert database.ballot_box.turnout(BALLOT.id).cast == 1
 
 
 def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     _, errors = race(
         [
-            partial(database.box.cast, BALLOT.id, build_officer(voter.id), YES, f"{voter.id}:k", NOW)
+            partial(database.ballot_box.cast, BALLOT.id, build_officer(voter.id), YES, f"{voter.id}:k", NOW)
             for voter in BALLOT.roll
         ]
     )
     assert errors == []
-    turnouts = [update.turnout.cast for update in database.outbox.list_pending_updates(100)]
+    turnouts = [update.turnout.cast for update in database.turnout_outbox.list_pending_updates(100)]
     assert turnouts == list(range(1, len(BALLOT.roll) + 1))
 
 

@@ -22,12 +22,12 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     filled = self_scored(round_)
     first = database.cases.record_round(filled, filled.sheets)
     assert database.cases.record_round(filled, filled.sheets) == first
-    assert database.records.get_round(round_.id) == filled.state
+    assert database.case_queries.get_round(round_.id) == filled.state
     (sheet,) = filled.sheets
-    assert database.records.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
-    (entry,) = [one.entry for one in database.records.list_chain_entries(round_.chain) if one.entry.key == "self"]
+    assert database.case_queries.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
+    (entry,) = [one.entry for one in database.case_queries.list_chain_entries(round_.chain) if one.entry.key == "self"]
     assert entry.facts["sheet_sha256"] == sheet.sha256
-    assert database.records.get_round(round_.id).table == replace(TABLE, version=1)
+    assert database.case_queries.get_round(round_.id).table == replace(TABLE, version=1)
 
 
 def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(database):
@@ -39,7 +39,7 @@ def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(data
     with database.engine.connect() as connection:
         stored = connection.execute(select(ScoreSheetRow.sha256)).all()
     assert len(stored) == 2
-    assert list(database.records.get_score_sheets_by_hash(round_)) == [step.sheets[0].sha256]
+    assert list(database.case_queries.get_score_sheets_by_hash(round_)) == [step.sheets[0].sha256]
 
 
 def test_every_version_of_the_table_is_stored(database):
@@ -58,9 +58,9 @@ def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
     final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
     step = final.validate_and_apply(step.state, act_of(final, samples.add_to_now(days=11), "adopt"), build_rulebook())
     database.cases.record_round(step, step.sheets)
-    stored = database.records.get_round(round_.id)
+    stored = database.case_queries.get_round(round_.id)
     assert stored == step.state
-    assert len(database.records.get_score_sheets_by_hash(stored)) == 2
+    assert len(database.case_queries.get_score_sheets_by_hash(stored)) == 2
 
 
 @pytest.mark.parametrize("spoil", ["altered", "gone"])
@@ -68,10 +68,10 @@ def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_
     round_ = with_table(database)
     step = self_scored(round_)
     database.cases.record_round(step, step.sheets)
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
     raised = (replace(step.sheets[0].lines[0], points=Decimal(60)), *step.sheets[0].lines[1:])
     change = update(ScoreSheetRow).values(lines=raised) if spoil == "altered" else delete(ScoreSheetRow)
     with database.engine.begin() as connection:
         connection.execute(change)
-    (broken,) = database.records.find_broken_audit_links()
+    (broken,) = database.case_queries.find_broken_audit_links()
     assert (broken.chain, broken.sequence) == (round_.chain, 3)

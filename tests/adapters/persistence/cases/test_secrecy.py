@@ -30,16 +30,16 @@ def _paper(index: int) -> Choices:
 
 
 def _cast_all(database: Database, ballot: Ballot = BALLOT) -> list[BallotReceipt]:
-    database.box.open(ballot, "open", NOW)
+    database.ballot_box.open(ballot, "open", NOW)
     return [
-        database.box.cast(ballot.id, build_officer(voter.id), _paper(place), f"{voter.id}:k", NOW)
+        database.ballot_box.cast(ballot.id, build_officer(voter.id), _paper(place), f"{voter.id}:k", NOW)
         for place, voter in enumerate(ballot.roll)
     ]
 
 
 def _count(database: Database, ballot: Ballot = BALLOT) -> None:
-    database.box.close(ballot.id, "close", NOW)
-    BallotActivities(database.box).count_box(BallotCount(ballot, (), (), "count", NOW))
+    database.ballot_box.close(ballot.id, "close", NOW)
+    BallotActivities(database.ballot_box).count_box(BallotCount(ballot, (), (), "count", NOW))
 
 
 def _rows(database: Database, without: tuple[str, ...]) -> Iterator[str]:
@@ -86,9 +86,9 @@ def test_the_file_of_an_open_ballot_holds_no_choice(sqlite_database, sqlite_url)
 
 def test_every_encrypted_paper_is_as_long_as_the_next(database):
     choices = [dict.fromkeys((FIRST, SECOND), choice) for choice in Choice]
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     for voter, choice in zip(BALLOT.roll, choices, strict=False):
-        database.box.cast(BALLOT.id, build_officer(voter.id), choice, f"{voter.id}:k", NOW)
+        database.ballot_box.cast(BALLOT.id, build_officer(voter.id), choice, f"{voter.id}:k", NOW)
     assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
 
 
@@ -112,7 +112,7 @@ def test_two_equal_papers_have_different_ciphertexts(database):
 
 def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database):
     _cast_all(database)
-    database.box.close(BALLOT.id, "close", NOW)
+    database.ballot_box.close(BALLOT.id, "close", NOW)
     stored = read_column(database, "SELECT id FROM ballot_papers")
     assert stored == sorted(stored)
 
@@ -124,8 +124,8 @@ def test_sqlite_does_not_number_the_papers_as_they_come(sqlite_database):
 
 def test_the_same_papers_are_opened_in_another_order_each_time(database):
     _cast_all(database)
-    database.box.close(BALLOT.id, "close", NOW)
-    opened = [database.box.papers(BALLOT.id) for _ in range(5)]
+    database.ballot_box.close(BALLOT.id, "close", NOW)
+    opened = [database.ballot_box.papers(BALLOT.id) for _ in range(5)]
     assert len({tuple(paper.choices[FIRST] for paper in box.papers) for box in opened}) > 1
     assert len({box.sealed for box in opened}) == 1
     assert list(opened[0].sealed) == sorted(opened[0].sealed)
@@ -142,7 +142,7 @@ def test_after_the_count_encrypted_papers_and_key_are_gone(database, tmp_path):
 def test_after_the_count_nothing_ties_a_choice_to_a_voter(database):
     receipts = _cast_all(database)
     _count(database)
-    published = database.box.published(BALLOT.id)
+    published = database.ballot_box.published(BALLOT.id)
     assert {(paper.voter_id, paper.voter_name) for paper in published.papers} == {("", "")}
     assert list(published.sealed) == sorted(receipt.paper for receipt in receipts)
     assert _choices_in(database, without=("ballot_counts",)) == []
@@ -155,6 +155,6 @@ def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(data
     assert _choices_in(database) == []
     assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
     _count(database, by_name)
-    published = database.box.published(by_name.id)
+    published = database.ballot_box.published(by_name.id)
     votes = {paper.voter_id: (paper.voter_name, paper.choices) for paper in published.papers}
     assert votes == {voter.id: (voter.name, _paper(place)) for place, voter in enumerate(roll)}

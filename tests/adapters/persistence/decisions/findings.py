@@ -6,7 +6,7 @@ PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter"
 
 
 def read_unmet(office, case):
-    return office.database.records.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
+    return office.database.case_queries.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
 
 
 def list_codes(office, case):

@@ -28,7 +28,7 @@ def test_binding_twice_binds_once(database):
     first = database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     assert database.certificates.bind(BOUND, ADMINISTRATOR, "bind", add_to_now(days=1)) == first
     assert database.certificates.bound_to(SIGNER.account_id, NOW) == (BOUND,)
-    (entry,) = database.records.list_chain_entries(f"certificate:{OWN.fingerprint}")
+    (entry,) = database.case_queries.list_chain_entries(f"certificate:{OWN.fingerprint}")
     assert entry.entry.facts["holder"] == SIGNER.account_id
     assert entry.entry.tag == "administrator:certificate:bound"
 
@@ -69,7 +69,7 @@ def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database):
         with pytest.raises(NotAuthorised):
             database.certificates.bind(BOUND, actor, "bind", NOW)
     assert database.certificates.all_bound("bac-kan") == ()
-    assert database.records.list_chain_entries(f"certificate:{OWN.fingerprint}") == ()
+    assert database.case_queries.list_chain_entries(f"certificate:{OWN.fingerprint}") == ()
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     for actor in (SIGNER, ELSEWHERE, build_actor("quan-tri")):
         with pytest.raises(NotAuthorised):
@@ -84,4 +84,4 @@ def test_ending_needs_a_reason_and_something_to_end(database):
         database.certificates.unbind(OWN.fingerprint, ADMINISTRATOR, "end", NOW, " ")
     with pytest.raises(IdempotencyKeyReused):
         database.certificates.unbind(OWN.fingerprint, ADMINISTRATOR, "bind", NOW, "x")
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []

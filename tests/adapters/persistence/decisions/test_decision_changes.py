@@ -86,18 +86,18 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
     with pytest.raises(AlreadyCancelled):
         database.cases.record_decision(late)
-    assert database.records.get_decision("c-2").number == ""
+    assert database.case_queries.get_decision("c-2").number == ""
 
 
 def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
-    assert [task.act for task in database.records.list_case_tasks(late.chain)] == ["issue"]
+    assert [task.act for task in database.case_queries.list_case_tasks(late.chain)] == ["issue"]
     database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
-    (task,) = database.records.list_case_tasks(late.chain)
+    (task,) = database.case_queries.list_case_tasks(late.chain)
     assert (task.act, task.account_id) == ("send_back", late.signer_id)
-    assert [task.act for task in database.records.list_case_tasks("decision:c-1")] == ["issue"]
+    assert [task.act for task in database.case_queries.list_case_tasks("decision:c-1")] == ["issue"]
 
 
 def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
@@ -109,11 +109,11 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
 
     def awaited():
-        return {task.act for task in database.records.list_case_tasks(late.chain)}
+        return {task.act for task in database.case_queries.list_case_tasks(late.chain)}
 
     assert "sign" in awaited()
     numbered = record(numbering).decision
-    database.laid_drafts.refresh_draft_tasks(samples.NOW)
+    database.unsigned_drafts.refresh_draft_tasks(samples.NOW)
     assert awaited() == {"send_back"}
     record(apply_request(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
     assert "sign" in awaited()
@@ -122,10 +122,10 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     step = _cancelling(database, "c-1", DecisionKind.CANCEL)
-    (found,) = database.records.list_decision_changes("d-old")
+    (found,) = database.case_queries.list_decision_changes("d-old")
     assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
     assert found.explanation == "Kết luận"
-    assert database.records.list_decision_changes("c-1") == ()
+    assert database.case_queries.list_decision_changes("c-1") == ()
 
 
 def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
@@ -135,7 +135,7 @@ def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
     with pytest.raises(AlreadyCancelled):
         _cancelling(database, "c-2", DecisionKind.CANCEL)
     with pytest.raises(Unknown):
-        database.records.get_decision("c-2")
+        database.case_queries.get_decision("c-2")
     of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
     assert database.cases.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
 

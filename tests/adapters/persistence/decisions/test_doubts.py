@@ -203,13 +203,13 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
     def draft_title(deed):
         case = office.passed("a", deed)
         Awards(office.database).rewrite(case.chain, award_id=FIGHTER)
-        return office.drafted(office.database.records.get_nomination(case.id))
+        return office.drafted(office.database.case_queries.get_nomination(case.id))
 
     first, second = draft_title("a"), draft_title("b")
     certificate = office.drafted(office.passed("a", "c"))
 
     def is_warned(decision):
-        case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
+        case = office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
         found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
         return "repeat.prize_printed" in [one.code for one in found]
 
@@ -280,7 +280,7 @@ def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database,
     assert (doubts({case.id: "Trần Văn Nậm"})[case.id], len(doubts({case.id: colleague})[case.id])) == ([], 1)
     with as_released() if is_released else nullcontext():
         awards.correct(grant, colleague)
-    facts = sqlite_database.records.list_chain_entries(case.chain)[-1].entry.facts
+    facts = sqlite_database.case_queries.list_chain_entries(case.chain)[-1].entry.facts
     found = sqlite_database.consistency.find_violations(timedelta())
     assert (UNMET_CONDITIONS_FACT in facts) is not is_released
     assert [one.subject for one in found if one.invariant is Invariant.NOTHING_UNSEEN] == [case.chain] * is_released

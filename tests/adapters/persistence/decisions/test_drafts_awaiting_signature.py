@@ -15,7 +15,7 @@ from tests.support.people import ADMINISTRATOR
 
 
 def waits_for(database: Database) -> list[tuple[str, Role]]:
-    return [(one.act, one.role) for one in database.records.list_case_tasks("decision:d-1")]
+    return [(one.act, one.role) for one in database.case_queries.list_case_tasks("decision:d-1")]
 
 
 def lay_draft(database: Database) -> None:
@@ -31,25 +31,25 @@ def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     bind_plain(database)
     lay_draft(database)
     sign, reassign = ("sign", Role.VICE_CHAIRMAN), ("reassign", Role.STANDING_OFFICER)
-    database.laid_drafts.refresh_draft_tasks(NOW)
+    database.unsigned_drafts.refresh_draft_tasks(NOW)
     assert waits_for(database) == [sign]
 
     ended = Act("end", CHAIRMAN, add_to_now(hours=1), "Đi học dài hạn")
     database.accounts.revoke_assignment(ASSIGNMENT.id, ended)
     for _ in range(2):
-        database.laid_drafts.refresh_draft_tasks(add_to_now(hours=2))
+        database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=2))
     assert sorted(waits_for(database)) == [reassign, sign]
-    (notice,) = database.records.list_notices(STANDING, add_to_now(hours=3)).items
+    (notice,) = database.case_queries.list_notices(STANDING, add_to_now(hours=3)).items
     assert (notice.code, notice.subject) == ("signer_unable", "decision:d-1")
 
     again = replace(ASSIGNMENT, id="a2", valid_from=add_to_now(hours=3))
     database.accounts.record_signing_assignment(again, CHAIRMAN, "again", add_to_now(hours=3))
-    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=4))
+    database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=4))
     assert waits_for(database) == [sign]
 
     (office,) = SIGNER.appointments
     database.accounts.add_appointment(SIGNER.account_id, replace(office, valid_to=add_to_now(hours=5)))
-    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=6))
+    database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=6))
     assert waits_for(database) == [reassign]
 
 
@@ -57,12 +57,12 @@ def test_the_clerk_prints_a_draft_while_its_signer_or_the_seal_has_no_certificat
     lay_draft(database)
     sign, enter = ("sign", Role.VICE_CHAIRMAN), ("issue_on_paper", Role.RECORDS_CLERK)
     for holder in (SIGNER.account_id, seal_holder_id("bac-kan")):
-        database.laid_drafts.refresh_draft_tasks(NOW)
+        database.unsigned_drafts.refresh_draft_tasks(NOW)
         assert sorted(waits_for(database)) == [enter, sign]
         bound = bound_to(holder)
         expiring = replace(bound, certificate=replace(bound.certificate, valid_to=add_to_now(hours=1)))
         database.certificates.bind(expiring, ADMINISTRATOR, holder, NOW)
-    database.laid_drafts.refresh_draft_tasks(NOW)
+    database.unsigned_drafts.refresh_draft_tasks(NOW)
     assert waits_for(database) == [sign]
-    database.laid_drafts.refresh_draft_tasks(add_to_now(hours=2))
+    database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=2))
     assert sorted(waits_for(database)) == [enter, sign]

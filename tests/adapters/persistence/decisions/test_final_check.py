@@ -71,7 +71,7 @@ def test_a_join_names_two_cases_for_one_deed_and_only_one_is_drafted(office):
     records = office.database.subject_records
     conflicts = records.list_case_conflicts(records.file("a").linked)
     assert [(case.id, one.code) for case, one in conflicts] == [(one.id, "repeat.achievement_pending") for one in cases]
-    notices = office.database.records.list_notices(office.actor("so-noi-vu"), office.now).items
+    notices = office.database.case_queries.list_notices(office.actor("so-noi-vu"), office.now).items
     assert [one.facts["count"] for one in notices if one.code == "cases_conflict"] == ["2"]
     with pytest.raises(AwardRepeated):
         office.drafted(*cases)
@@ -155,7 +155,7 @@ def test_an_award_over_an_agencys_objection_is_noted(office):
     case = office.passed("a")
     objection = Consultation("c1", "cong-an", "Công an tỉnh", "Hỏi", office.now, office.now, AgencyAnswer.NEGATIVE)
     Awards(office.database).rewrite(case.chain, consultations=(objection,))
-    assert "Công an tỉnh" in read_unmet(office, office.awarded(office.database.records.get_nomination(case.id), 1))
+    assert "Công an tỉnh" in read_unmet(office, office.awarded(office.database.case_queries.get_nomination(case.id), 1))
 
 
 def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(office):
@@ -211,7 +211,7 @@ def test_two_titles_are_not_each_reduced_for_the_other(office):
 
 def test_a_signed_title_shows_that_its_prize_is_no_longer_right(office):
     def list_codes_of(decision):
-        case = office.database.records.get_nomination(decision.recipients[0].nomination_id)
+        case = office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
         found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
         return [one.code for one in found if "prize" in one.code]
 

@@ -47,7 +47,7 @@ def record(database, step):
 
 def next_step(database, decision, **changes):
     """Make a step that changes a stored decision, as an act of the clerk would."""
-    entry = database.records.list_chain_entries(decision.chain)[0].entry
+    entry = database.case_queries.list_chain_entries(decision.chain)[0].entry
     after = replace(decision, revision=decision.revision + 1, **changes)
     return Step(after, replace(entry, key=f"{decision.id}:{after.revision}"))
 
@@ -80,7 +80,7 @@ def printed(decision):
 
 
 def next_golden_book_number(database):
-    return database.centres.peek_next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK_SERIES])[GOLDEN_BOOK_SERIES]
+    return database.province_settings.peek_next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK_SERIES])[GOLDEN_BOOK_SERIES]
 
 
 def test_numbers_go_on_from_the_last_one_in_both_ways(database):
@@ -89,7 +89,7 @@ def test_numbers_go_on_from_the_last_one_in_both_ways(database):
     assert printed(record(database, step)) == [1, 2], "the same act sent twice"
     assert printed(on_paper(database, "b", 3, 50)) == [3, 4, 5]
     assert printed(record(database, numbering(database, "c", 1))) == [6]
-    assert database.records.list_chain_entries("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
+    assert database.case_queries.list_chain_entries("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
     assert next_golden_book_number(database) == 7
     assert printed(on_paper(database, "d", 1, 9, on=LAST_YEAR)) == [1]
 
@@ -107,7 +107,7 @@ def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeyp
         old = [record(database, numbering(database, name, n)) for name, n in (("a", 3), ("b", 2))]
     assert next_golden_book_number(database) == 4
     assert printed(record(database, numbering(database, "c", 2))) == [4, 5]
-    assert [printed(database.records.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
+    assert [printed(database.case_queries.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
 
 
 def test_a_typed_number_is_used_unless_a_certificate_has_it(database):

@@ -17,7 +17,7 @@ FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64
 
 
 def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(database):
-    read_papers = database.read_papers
+    read_papers = database.read_drafts
     assert read_papers.find_read_status(SIGNER, [DRAFT.id]) == {}
     read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
     read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
@@ -32,7 +32,7 @@ def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(da
 
 
 def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
-    read_papers = database.read_papers
+    read_papers = database.read_drafts
     read_papers.set_left_for_later(SIGNER, DRAFT.id, True)
     read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
     assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
@@ -41,7 +41,7 @@ def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
 
 
 def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
-    read_papers, rendered = database.read_papers, DocumentReference(SECOND_HASH, 9, "application/pdf")
+    read_papers, rendered = database.read_drafts, DocumentReference(SECOND_HASH, 9, "application/pdf")
     read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
     read_papers.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
     assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(DRAFT)

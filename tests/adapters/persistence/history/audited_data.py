@@ -36,9 +36,9 @@ def fill(database: Database) -> None:
     database.cases.record_round(samples.scored(round_.state, "u1", "95.5", "score"))
     reviewed = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
     database.cases.record_decision(samples.drafted((reviewed,)))
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
-    database.box.cast(BALLOT.id, build_officer("u1"), yes, "cast", NOW)
+    database.ballot_box.cast(BALLOT.id, build_officer("u1"), yes, "cast", NOW)
     database.subject_records.declare(UNIT, "f1", EXCELLENT, None, unit, "fact", NOW)
     database.subject_records.confirm(UNIT, "f1", STANDING, "confirm", NOW)
     database.subject_records.close_year(UNIT, 2022, STANDING, "year", NOW)
@@ -61,7 +61,7 @@ def fill_accounts(database: Database) -> None:
 
 
 def found(database: Database) -> list[str]:
-    return [link.chain for link in database.records.find_broken_audit_links()]
+    return [link.chain for link in database.case_queries.find_broken_audit_links()]
 
 
 FIRST, SECOND = (f"(SELECT entry_id FROM audit_places WHERE place = {one})" for one in (1, 2))

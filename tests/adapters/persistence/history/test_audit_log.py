@@ -24,10 +24,10 @@ def with_three_entries(database: Database) -> Database:
 
 
 def test_entries_form_a_chain(with_three_entries):
-    chain = with_three_entries.records.list_chain_entries(CHAIN)
+    chain = with_three_entries.case_queries.list_chain_entries(CHAIN)
     assert [hashed.sequence for hashed in chain] == [1, 2, 3]
     assert [hashed.previous_hash for hashed in chain] == [GENESIS_HASH, chain[0].hash, chain[1].hash]
-    assert list(with_three_entries.records.find_broken_audit_links()) == []
+    assert list(with_three_entries.case_queries.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(
@@ -42,7 +42,7 @@ def test_entries_form_a_chain(with_three_entries):
 def test_the_database_refuses_to_change_an_entry(with_three_entries, statement):
     with pytest.raises(DatabaseError, match="append-only"):
         run_sql(with_three_entries, statement)
-    assert len(with_three_entries.records.list_chain_entries(CHAIN)) == 3
+    assert len(with_three_entries.case_queries.list_chain_entries(CHAIN)) == 3
 
 
 def test_the_database_refuses_the_ways_around_its_triggers(with_three_entries):
@@ -74,5 +74,5 @@ BROKEN = {
 @pytest.mark.parametrize(("statement", "place"), BROKEN.values(), ids=BROKEN)
 def test_tampering_is_found_at_its_place(with_three_entries, statement, place):
     tamper(with_three_entries, statement, chain=CHAIN)
-    found = list(with_three_entries.records.find_broken_audit_links())
+    found = list(with_three_entries.case_queries.find_broken_audit_links())
     assert [(link.chain, link.sequence) for link in found] == [(CHAIN, place)]

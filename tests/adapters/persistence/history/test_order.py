@@ -21,11 +21,11 @@ def _proposed_and_returned(database: Database, unit_id: str) -> None:
 
 def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     writing: list[Callable[[], object]] = [partial(_proposed_and_returned, database, unit) for unit in UNITS]
-    reading: list[Callable[[], object]] = [database.order.assign_and_get_last_position] * 3
+    reading: list[Callable[[], object]] = [database.audit_order.assign_and_get_last_position] * 3
     _, errors = race([*writing, *reading])
     assert errors == []
-    assert database.order.assign_and_get_last_position() == 2 * len(UNITS)
-    placed = database.order.list_entries_after(0, 100)
+    assert database.audit_order.assign_and_get_last_position() == 2 * len(UNITS)
+    placed = database.audit_order.list_entries_after(0, 100)
     assert [one.place for one in placed] == list(range(1, 2 * len(UNITS) + 1))
     sequences = defaultdict(list)
     for one in placed:
@@ -35,17 +35,17 @@ def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
 
 def test_who_reads_on_finds_what_came_since(database):
     _proposed_and_returned(database, UNITS[0])
-    seen = database.order.assign_and_get_last_position()
-    assert database.order.list_entries_after(seen, 10) == ()
+    seen = database.audit_order.assign_and_get_last_position()
+    assert database.audit_order.list_entries_after(seen, 10) == ()
     _proposed_and_returned(database, UNITS[1])
-    assert database.order.assign_and_get_last_position() == seen + 2
-    (first,) = database.order.list_entries_after(seen, 1)
+    assert database.audit_order.assign_and_get_last_position() == seen + 2
+    (first,) = database.audit_order.list_entries_after(seen, 1)
     assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
 
 
 @pytest.mark.parametrize("change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"])
 def test_a_place_is_given_once(database, change):
     _proposed_and_returned(database, UNITS[0])
-    database.order.assign_and_get_last_position()
+    database.audit_order.assign_and_get_last_position()
     with pytest.raises(DatabaseError, match="given once"):
         run_sql(database, change)

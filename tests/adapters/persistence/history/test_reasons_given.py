@@ -12,8 +12,8 @@ def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monk
         case = samples.propose(database, f"u{minute}")
         returning = build_act("return", LEADER, add_to_now(minutes=minute), reason)
         samples.move(database, case, NominationAct.RETURN, returning, Clock(add_to_now(days=5)))
-    args = LEADER.account_id, [database.records.list_chain_entries(case.chain)[-1].entry.tag]
-    assert database.personal.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
-    assert database.personal.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
+    args = LEADER.account_id, [database.case_queries.list_chain_entries(case.chain)[-1].entry.tag]
+    assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
+    assert database.user_data.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
     monkeypatch.setattr("suyton.adapters.persistence.accounts.personal.LOOKED_THROUGH", 3)
-    assert database.personal.list_recent_reasons(*args) == ("Thiếu chữ ký",)
+    assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký",)

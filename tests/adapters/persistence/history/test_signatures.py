@@ -40,7 +40,7 @@ def write(database):
 
 
 def signatures(database, **filters):
-    found = database.records.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
+    found = database.case_queries.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
     return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
 
 
@@ -75,7 +75,7 @@ def test_a_paper_counts_on_its_own_date(database, write):
 
 def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):
     write((ENTRY_CORRECTED, VICE | {"number_before": "07/QĐ-UBND", "number": "08/QĐ-UBND"}))
-    numbered = database.records.find_decisions_by_number
+    numbered = database.case_queries.find_decisions_by_number
     for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
         assert [one.id for one in numbered(typed, EVERYTHING)] == ["d-1"]
     assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()

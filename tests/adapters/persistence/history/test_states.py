@@ -97,4 +97,4 @@ def test_a_case_of_before_a_field_was_there_has_its_default(database):
         for later_field in ("holds", "outcome", "route"):
             del state[later_field]
         connection.execute(text("UPDATE nominations SET state = :it"), {"it": json.dumps(state)})
-    assert database.records.get_nomination(case.id) == case
+    assert database.case_queries.get_nomination(case.id) == case

@@ -143,7 +143,7 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
     file = tmp_path / paper.sha256[:2] / paper.sha256
 
     def faults() -> list[str]:
-        return [link.fault for link in database.records.find_broken_audit_links(store)]
+        return [link.fault for link in database.case_queries.find_broken_audit_links(store)]
 
     assert faults() == []
     file.write_bytes(b"%PDG")

@@ -31,7 +31,7 @@ def logged(database: Database) -> Database:
 
 
 def signed(database: Database) -> Checkpoint:
-    found = database.log.sign_checkpoint_if_log_grew()
+    found = database.transparency_log.sign_checkpoint_if_log_grew()
     assert found is not None
     return found
 
@@ -42,39 +42,41 @@ def propose(database: Database, *units: str) -> None:
 
 
 def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
-    proof = logged.log.proof(DECISION, PAPER.sha256)
+    proof = logged.transparency_log.proof(DECISION, PAPER.sha256)
     assert proof is not None
     propose(logged, "x", "y")
     signed(logged)
-    assert logged.log.proof(DECISION, PAPER.sha256) == proof  # whenever one asks
+    assert logged.transparency_log.proof(DECISION, PAPER.sha256) == proof  # whenever one asks
     read = Proof.parse_unverified(str(proof))
     found = read.verify_inclusion([KEY.public_key])
-    assert logged.order.list_entries_after(found.place - 1, 1)[0].sealed.entry.chain == DECISION
+    assert logged.audit_order.list_entries_after(found.place - 1, 1)[0].sealed.entry.chain == DECISION
     assert (found.log, found.at, found.seen) == (KEY.name, NOW, {})
     assert read.refers_to_file({PAPER.sha256})
     assert not read.refers_to_file({"ef" * 32})
     for other in (SigningKey.generate_key(KEY.name, LOG), SigningKey.generate_key("other.example", LOG)):
         with pytest.raises(ProofFault):
             read.verify_inclusion([other.public_key])
-    assert logged.log.proof(DECISION, "ef" * 32) is None
+    assert logged.transparency_log.proof(DECISION, "ef" * 32) is None
 
 
 def test_a_checkpoint_is_made_when_there_is_something_new(logged):
     first = signed(logged)
     assert signed(logged) == first
     propose(logged, "x")
-    assert logged.log.get_recent_or_sign_checkpoint() == first  # strangers cannot have one made for each request
+    assert (
+        logged.transparency_log.get_recent_or_sign_checkpoint() == first
+    )  # strangers cannot have one made for each request
     later = signed(logged)
-    path = logged.log.build_tree(later.size).build_consistency_proof(first.size)
+    path = logged.transparency_log.build_tree(later.size).build_consistency_proof(first.size)
     check_consistency_proof(first.size, first.root, later.size, later.root, path)
 
 
 def test_a_log_without_a_key_signs_nothing(sqlite_url):
     with Database.connect(sqlite_url) as database:
         propose(database, "x")
-        assert database.log.get_recent_or_sign_checkpoint() is None
-        assert database.log.proof(samples.new_nomination("x").chain, "") is None
-        assert list(database.log.verify_against_checkpoints()) == []
+        assert database.transparency_log.get_recent_or_sign_checkpoint() is None
+        assert database.transparency_log.proof(samples.new_nomination("x").chain, "") is None
+        assert list(database.transparency_log.verify_against_checkpoints()) == []
 
 
 @pytest.mark.slow
@@ -83,11 +85,11 @@ def test_full_tiles_are_stored_and_match_the_audit_log(logged):
     propose(logged, *(f"u{number}" for number in range(HASHES_PER_TILE)))
     later = signed(logged)
     assert later.size > HASHES_PER_TILE
-    assert list(logged.log.verify_against_checkpoints([later])) == []
+    assert list(logged.transparency_log.verify_against_checkpoints([later])) == []
     # What was computed once is not read again: an entry that is changed now is no part of the root.
     tamper(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {FIRST}")
-    assert logged.log.build_tree(later.size).compute_root_hash() == later.root
-    assert [link.chain for link in logged.log.verify_against_checkpoints()] == ["log"]
+    assert logged.transparency_log.build_tree(later.size).compute_root_hash() == later.root
+    assert [link.chain for link in logged.transparency_log.verify_against_checkpoints()] == ["log"]
 
 
 DELETED = (f"DELETE FROM audit_entries WHERE id = {FIRST}", "DELETE FROM audit_places WHERE place = 1")
@@ -118,7 +120,7 @@ def submit_to_witness(database: Database, witness: WitnessState) -> int:
     since = last.size if last else 0
     if since > checkpoint.size:
         return witness.handle_cosign_request(f"old 0\n\n{checkpoint}").status
-    path = encode_hash_lines(database.log.build_tree(checkpoint.size).build_consistency_proof(since))
+    path = encode_hash_lines(database.transparency_log.build_tree(checkpoint.size).build_consistency_proof(since))
     return witness.handle_cosign_request(f"old {since}\n{path}\n{checkpoint}").status
 
 
@@ -129,12 +131,12 @@ def test_an_audit_log_rewritten_and_rehashed_with_the_services_own_keys_is_found
     propose(logged, "x")
     later = signed(logged)
     assert submit_to_witness(logged, witness) == 200
-    assert list(logged.log.verify_against_checkpoints([saved, later])) == []
+    assert list(logged.transparency_log.verify_against_checkpoints([saved, later])) == []
     tamper(logged, *REWRITTEN[how])
     rehash_audit_log(logged)
     propose(logged, "y", "z")
-    assert list(logged.log.verify_against_checkpoints()) == []  # whoever owns all of it deceives all of it
-    (link,) = logged.log.verify_against_checkpoints([later, saved])
+    assert list(logged.transparency_log.verify_against_checkpoints()) == []  # whoever owns all of it deceives all of it
+    (link,) = logged.transparency_log.verify_against_checkpoints([later, saved])
     assert (link.chain, link.sequence) == ("log", saved.size)
     assert submit_to_witness(logged, witness) == 422
 
@@ -146,7 +148,7 @@ def test_what_was_rewritten_later_is_found_from_there_on(logged):
     last = f"SELECT entry_id FROM audit_places WHERE place = {later.size}"
     tamper(logged, f"UPDATE audit_entries SET reason = 'x' WHERE id = ({last})")
     rehash_audit_log(logged)
-    (link,) = logged.log.verify_against_checkpoints([later, saved])
+    (link,) = logged.transparency_log.verify_against_checkpoints([later, saved])
     assert link.sequence == later.size
     assert f"it matches at {saved.size}" in link.fault
 
@@ -158,10 +160,10 @@ def test_an_old_copy_put_back_is_found(logged, witness):
     saved = signed(logged)
     assert submit_to_witness(logged, witness) == 200
     put_back(logged, copy)
-    assert [link.sequence for link in logged.log.verify_against_checkpoints([saved])] == [saved.size]
+    assert [link.sequence for link in logged.transparency_log.verify_against_checkpoints([saved])] == [saved.size]
     assert submit_to_witness(logged, witness) == 409  # it has seen more than there is
     propose(logged, "a", "b", "c")
-    assert [link.sequence for link in logged.log.verify_against_checkpoints([saved])] == [saved.size]
+    assert [link.sequence for link in logged.transparency_log.verify_against_checkpoints([saved])] == [saved.size]
     assert submit_to_witness(logged, witness) == 422
 
 
@@ -174,6 +176,6 @@ def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged):
 
 def test_an_entry_taken_out_of_the_order_is_found(logged):
     propose(logged, "x")
-    logged.order.assign_and_get_last_position()
+    logged.audit_order.assign_and_get_last_position()
     tamper(logged, "DELETE FROM audit_places WHERE place = (SELECT max(place) FROM audit_places)")
-    assert [link.chain for link in logged.log.verify_against_checkpoints()] == ["log"]
+    assert [link.chain for link in logged.transparency_log.verify_against_checkpoints()] == ["log"]

@@ -16,28 +16,28 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 
 @pytest.fixture
 def voted(database: Database) -> Database:
-    database.box.open(BALLOT, "open", NOW)
+    database.ballot_box.open(BALLOT, "open", NOW)
     for voter in ("u0", "u1"):
-        database.box.cast(BALLOT.id, build_officer(voter), YES, f"{voter}:k", NOW)
+        database.ballot_box.cast(BALLOT.id, build_officer(voter), YES, f"{voter}:k", NOW)
     return database
 
 
 @pytest.fixture
 def counted(voted: Database) -> Database:
-    voted.box.close(BALLOT.id, "close", NOW)
-    BallotActivities(voted.box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    voted.ballot_box.close(BALLOT.id, "close", NOW)
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
     return voted
 
 
 def verification_errors(database: Database) -> list[str]:
-    return [link.fault for link in database.records.find_broken_audit_links()]
+    return [link.fault for link in database.case_queries.find_broken_audit_links()]
 
 
 def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted):
     assert verification_errors(voted) == []
-    voted.box.close(BALLOT.id, "close", NOW)
+    voted.ballot_box.close(BALLOT.id, "close", NOW)
     assert verification_errors(voted) == []
-    BallotActivities(voted.box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
     assert verification_errors(voted) == []
 
 
@@ -97,7 +97,7 @@ def test_a_tally_other_than_the_published_one_is_found(counted):
 
 def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
     """As a worker that was taken over might: the record agrees with itself, not with the casts."""
-    voted.box.close(BALLOT.id, "close", NOW)
+    voted.ballot_box.close(BALLOT.id, "close", NOW)
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
-    BallotActivities(voted.box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
     assert verification_errors(voted) == ["the paper cast here is not in the published list"]

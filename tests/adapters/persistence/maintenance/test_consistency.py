@@ -56,7 +56,7 @@ def repair(awards):
             assert violation.repair == remedies.REPAIR_DATA, violation
             database.data_repairs.repair_violation(violation, datetime.now(UTC))
     assert list_violations(database) == []
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def run(awards, statement):
@@ -108,7 +108,7 @@ def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing
     assert found(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
     repair(awards)
     assert honour(awards) == right
-    tags = [one.entry.tag for one in awards.database.records.list_chain_entries(RECORD)]
+    tags = [one.entry.tag for one in awards.database.case_queries.list_chain_entries(RECORD)]
     assert tags.count("process:record:repaired") == 1
 
 
@@ -239,7 +239,7 @@ def test_prizes_are_recalculated_for_the_day_of_their_decision(awards):
     pay_old_wage(awards, grant)
     assert found(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REPAIR_DATA)]
     repair(awards)
-    repaired = awards.database.records.get_decision(grant.id)
+    repaired = awards.database.case_queries.get_decision(grant.id)
     assert (repaired.wage_vnd, repaired.recipients) == (1_800_000, grant.recipients)
     assert repaired.total_vnd == grant.total_vnd
 
@@ -260,7 +260,7 @@ def test_a_wage_entered_after_the_signature_changes_nothing(awards):
     assert found(awards) == []
     pay_old_wage(awards, grant)
     repair(awards)
-    assert awards.database.records.get_decision(grant.id).wage_vnd == 1_800_000
+    assert awards.database.case_queries.get_decision(grant.id).wage_vnd == 1_800_000
 
 
 def test_only_what_another_title_paid_is_deducted(awards):
@@ -345,7 +345,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
 
 def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
     sitting, ballot = convene(awards), samples.unit_ballot()
-    awards.database.box.open(ballot, "open", NOW)
+    awards.database.ballot_box.open(ballot, "open", NOW)
     awards.rewrite(
         sitting.chain,
         item_votes=(ItemVote("n1", ballot.id, NOW, is_closed=True),),
@@ -436,7 +436,7 @@ def test_a_repair_does_not_cover_up_a_change_past_the_audit_log(awards):
     (violation,) = list_violations(awards.database)
     with pytest.raises(BrokenChain):
         awards.database.data_repairs.repair_violation(violation, NOW)
-    assert [link.chain for link in awards.database.records.find_broken_audit_links()] == [RECORD]
+    assert [link.chain for link in awards.database.case_queries.find_broken_audit_links()] == [RECORD]
 
 
 def test_an_unreadable_state_is_left_to_the_check_of_the_audit_log(awards):
@@ -500,4 +500,4 @@ def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back
     run(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
     assert found(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
     repair(awards)
-    assert [task.act for task in awards.database.records.list_case_tasks(late.chain)] == ["send_back"]
+    assert [task.act for task in awards.database.case_queries.list_case_tasks(late.chain)] == ["send_back"]

@@ -56,14 +56,14 @@ def test_migrations_make_the_tables_that_the_code_describes(database):
 
 
 def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
-    assert database.records.is_database_ready()
+    assert database.case_queries.is_database_ready()
     database.migrate()
-    assert database.records.is_database_ready()
+    assert database.case_queries.is_database_ready()
 
 
 def test_a_database_at_another_revision_is_not_ready(database):
     run_sql(database, "UPDATE schema_revision SET version_num = '0000'")
-    assert not database.records.is_database_ready()
+    assert not database.case_queries.is_database_ready()
     with pytest.raises(CannotStart, match="made by another version"):
         database.migrate()
 
@@ -94,7 +94,7 @@ import sys
 from suyton.adapters.persistence.database import Database
 with Database.connect(sys.argv[1]) as database:
     database.migrate()
-    assert database.records.is_database_ready()
+    assert database.case_queries.is_database_ready()
 """
 
 
@@ -141,7 +141,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
         database.cases.record_nomination(samples.proposed("u2"))
 
         def list_numbers(wanted: NominationFilter) -> dict[str, str]:
-            lines = database.records.list_nomination_rows(wanted).items
+            lines = database.case_queries.list_nomination_rows(wanted).items
             return {one.unit_id: one.decision_number for one in lines}
 
         that_day = samples.NOW.astimezone(HANOI).date()

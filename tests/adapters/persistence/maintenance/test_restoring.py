@@ -65,7 +65,7 @@ def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys
 def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, tmp_path):
     def last_told() -> int:
         with Database.connect(stores.databases["register"]) as database:
-            return database.order.get_last_public_position()
+            return database.audit_order.get_last_public_position()
 
     taken = taken_in(stores, tmp_path)
     enter_more(stores)

@@ -7,8 +7,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.units.organisation import Council, Province
 from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule
-from suyton.domain.units.province_procedure import CentreStage
-from suyton.domain.units.province_settings import Centre
+from suyton.domain.units.province_procedure import ProvinceStage
+from suyton.domain.units.province_settings import ProvinceSettings
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.samples import NOW
 from tests.fixtures.province import load_rule_packs
@@ -24,5 +24,5 @@ def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules |
     database.accounts.save_account(account, None)
     own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
     council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
-    centre = Centre(PROVINCE, council, CentreStage.STANDING, NOW, rules=own)
-    database.centres.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])
+    centre = ProvinceSettings(PROVINCE, council, ProvinceStage.STANDING, NOW, rules=own)
+    database.province_settings.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])

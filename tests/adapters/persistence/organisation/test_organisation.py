@@ -26,15 +26,15 @@ def _save_all(database: Database) -> None:
 def test_bodies_are_stored_as_they_were_set_up_however_often(database):
     for _ in range(2):
         _save_all(database)
-    records = database.records
-    assert records.list_provinces() == (PROVINCE,)
-    assert records.list_units() == UNITS
-    assert records.get_unit("so-y-te") == UNITS[1]
-    assert records.list_blocs() == (BLOC,)
-    assert records.get_bloc("vhxh") == BLOC
-    assert records.get_bloc_year("vhxh", 2023) == YEAR
-    assert [found.year for found in records.list_bloc_years("vhxh")] == [2024, 2023]
-    assert records.get_council("hoi-dong-tdkt") == COUNCIL
+    queries = database.case_queries
+    assert queries.list_provinces() == (PROVINCE,)
+    assert queries.list_units() == UNITS
+    assert queries.get_unit("so-y-te") == UNITS[1]
+    assert queries.list_blocs() == (BLOC,)
+    assert queries.get_bloc("vhxh") == BLOC
+    assert queries.get_bloc_year("vhxh", 2023) == YEAR
+    assert [found.year for found in queries.list_bloc_years("vhxh")] == [2024, 2023]
+    assert queries.get_council("hoi-dong-tdkt") == COUNCIL
 
 
 def test_a_changed_body_is_stored_as_it_was_saved_last(database):
@@ -43,5 +43,5 @@ def test_a_changed_body_is_stored_as_it_was_saved_last(database):
     database.organisation.save_council(fewer)
     joined = replace(YEAR, member_unit_ids=(*YEAR.member_unit_ids, "cao-dang"))
     database.organisation.save_bloc_year(joined)
-    assert database.records.get_council("hoi-dong-tdkt") == fewer
-    assert database.records.get_bloc_year("vhxh", 2023) == joined
+    assert database.case_queries.get_council("hoi-dong-tdkt") == fewer
+    assert database.case_queries.get_bloc_year("vhxh", 2023) == joined

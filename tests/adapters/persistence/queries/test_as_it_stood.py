@@ -74,14 +74,14 @@ def _acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
 
 def _read_lists(database: Database, day: date | None) -> list[object]:
     """Return all lists and statistics, now or as of a day."""
-    records = database.records
+    queries = database.case_queries
     found: list[object] = []
     for filters, order in zip((replace(one, on=day) for one in FILTERS), cycle(CaseOrder)):
-        found.append([replace(one, reason="") for one in records.list_nomination_rows(filters, order).items])
-        found.append(records.count_cases_by_facet(filters, Facet.AWARD))
-        found.append(records.count_cases_by_stage(filters, NOW))
-        found.append(records.compute_statistics(filters, NOW))
-        found.append([_without_unversioned(one) for one in records.list_nominations(filters).items])
+        found.append([replace(one, reason="") for one in queries.list_nomination_rows(filters, order).items])
+        found.append(queries.count_cases_by_facet(filters, Facet.AWARD))
+        found.append(queries.count_cases_by_stage(filters, NOW))
+        found.append(queries.compute_statistics(filters, NOW))
+        found.append([_without_unversioned(one) for one in queries.list_nominations(filters).items])
     return found
 
 
@@ -106,41 +106,43 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
     for over, then in snapshots.items():
         assert _read_lists(database, _day(over)) == then, over
     assert _read_lists(database, _day(DAYS)) == _read_lists(database, None)
-    assert database.records.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+    assert database.case_queries.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
 
-    stages = [database.records.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots]
+    stages = [
+        database.case_queries.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
+    ]
     run_sql(database, "DELETE FROM nominations_stood")
     database.migrate()
     assert stages == [
-        database.records.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
+        database.case_queries.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
     ]
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
-def _read_cases(records: CaseQueries) -> list[object]:
+def _read_cases(queries: CaseQueries) -> list[object]:
     """Read a round, its ballot, a sitting and a decision in full, now or as of a day."""
     chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
     elsewhere = Visibility(False, province_ids=("x",))
     return [
-        records.list_rounds(),
-        records.list_ballot_views(ROUND.chain),
-        records.list_sittings(),
-        records.list_decisions(),
-        records.list_decision_rows(DecisionFilter(stage=DecisionStage.IN_SIGNING)),
-        records.list_decision_rows(DecisionFilter(visible_to=elsewhere)),
-        [records.list_chain_entries(one) for one in chains],
-        [records.list_case_tasks(one) for one in chains if records.list_chain_entries(one) and "ballot" not in one],
+        queries.list_rounds(),
+        queries.list_ballot_views(ROUND.chain),
+        queries.list_sittings(),
+        queries.list_decisions(),
+        queries.list_decision_rows(DecisionFilter(stage=DecisionStage.IN_SIGNING)),
+        queries.list_decision_rows(DecisionFilter(visible_to=elsewhere)),
+        [queries.list_chain_entries(one) for one in chains],
+        [queries.list_case_tasks(one) for one in chains if queries.list_chain_entries(one) and "ballot" not in one],
     ]
 
 
 def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
-    repository, box, records = database.cases, database.box, database.records
+    repository, box, queries = database.cases, database.ballot_box, database.case_queries
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     case = samples.store(database, Stage.AWAITING_DECISION)
     to_review = samples.store(database, Stage.AWAITING_COUNCIL, "so-y-te")
     repository.record_round(step := samples.opened_round())
     repository.record_sitting(called := samples.convened((to_review,)))
-    snapshots = [_read_cases(records)]
+    snapshots = [_read_cases(queries)]
 
     scored = samples.scored(step.state, "u1", "95.5", "score")
     repository.record_round(samples.dated(scored, add_to_now(days=1)))
@@ -150,7 +152,7 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     box.open(BALLOT, "open", add_to_now(days=1))
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
     box.cast(BALLOT.id, build_officer("u1"), yes, "cast-1", add_to_now(days=1))
-    snapshots.append(_read_cases(records))
+    snapshots.append(_read_cases(queries))
 
     box.extend(BALLOT.id, add_to_now(days=9), "longer", add_to_now(days=2))
     box.cast(BALLOT.id, build_officer("u2"), yes, "cast-2", add_to_now(days=2))
@@ -158,13 +160,13 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
         submitted = repository.record_decision(act(submitted, add_to_now(days=2))).decision
     cancelling = Cancel(STANDING, "Thiếu hồ sơ")
     repository.record_sitting(samples.apply_request(called.state, cancelling, "cancel", add_to_now(days=2)))
-    snapshots.append(_read_cases(records))
+    snapshots.append(_read_cases(queries))
 
     for day, then in enumerate(snapshots):
-        assert _read_cases(records.with_past_day(_day(day))) == then, day
+        assert _read_cases(queries.with_past_day(_day(day))) == then, day
     with pytest.raises(Unknown):
-        records.with_past_day(_day(-1)).get_round(ROUND.id)
-    assert list(records.find_broken_audit_links()) == []
+        queries.with_past_day(_day(-1)).get_round(ROUND.id)
+    assert list(queries.find_broken_audit_links()) == []
 
 
 def test_a_movement_is_read_as_of_a_day(database):
@@ -177,19 +179,19 @@ def test_a_movement_is_read_as_of_a_day(database):
     database.movements.apply_request(begun, review, "review", add_to_now(days=1), rules)
     assert database.movements.list_movements(_day(0)) == then != database.movements.list_movements()
     assert database.movements.list_movements(_day(-1)) == ()
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
     samples.send_back(database, samples.propose(database), add_to_now(days=-3))
-    (there,) = database.records.list_nomination_rows(NominationFilter(on=_day(0))).items
+    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_day(0))).items
     assert there.stage is Stage.RETURNED
-    assert database.records.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+    assert database.case_queries.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
 
 
 def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):
     database.cases.record_nomination(samples.proposed())
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
     run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
-    (broken,) = database.records.find_broken_audit_links()
+    (broken,) = database.case_queries.find_broken_audit_links()
     assert "stored history" in broken.fault

@@ -33,19 +33,19 @@ def database_with_returns(database: Database) -> Database:
 
 
 def test_a_line_says_of_a_case_what_its_state_says(database_with_returns):
-    for line in database_with_returns.records.list_nomination_rows(NominationFilter()).items:
-        state = database_with_returns.records.get_nomination(line.id)
+    for line in database_with_returns.case_queries.list_nomination_rows(NominationFilter()).items:
+        state = database_with_returns.case_queries.get_nomination(line.id)
         for name in vars(line):
             if name != "due_at":
                 assert getattr(line, name) == getattr(state, name), name
         assert line.chain == state.chain
-        limits = [task.until for task in database_with_returns.records.list_case_tasks(line.chain)]
+        limits = [task.until for task in database_with_returns.case_queries.list_case_tasks(line.chain)]
         assert [line.due_at] == limits
-    assert database_with_returns.records.find_nomination_rows_by_id([], EVERYTHING) == {}
-    some = database_with_returns.records.list_nomination_rows(NominationFilter(), limit=2).items
-    assert database_with_returns.records.find_nomination_rows_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
-        one.id: one for one in some
-    }
+    assert database_with_returns.case_queries.find_nomination_rows_by_id([], EVERYTHING) == {}
+    some = database_with_returns.case_queries.list_nomination_rows(NominationFilter(), limit=2).items
+    assert database_with_returns.case_queries.find_nomination_rows_by_id(
+        [*(one.id for one in some), "x"], EVERYTHING
+    ) == {one.id: one for one in some}
 
 
 @pytest.mark.parametrize(
@@ -56,19 +56,19 @@ def test_a_line_says_of_a_case_what_its_state_says(database_with_returns):
 @pytest.mark.parametrize("limit", [1, 2, 5])
 def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, units, turned, limit):
     lines = partial(
-        database_with_returns.records.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned
+        database_with_returns.case_queries.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned
     )
     listed = "".join(row.unit_id[1:] for page in iterate_pages(lines) for row in page)
     assert listed == (units[::-1] if turned else units)
 
 
 def _units(database: Database, filters: NominationFilter) -> str:
-    found = database.records.list_nomination_rows(filters, CaseOrder.NAME).items
+    found = database.case_queries.list_nomination_rows(filters, CaseOrder.NAME).items
     return "".join(line.unit_id[1:] for line in found)
 
 
 def _withdraw(database: Database, unit_id: str) -> None:
-    case = database.records.get_nomination(samples.new_nomination(unit_id).id)
+    case = database.case_queries.get_nomination(samples.new_nomination(unit_id).id)
     out = build_act("out", build_officer(unit_id), add_to_now(hours=20), "Xin rút")
     samples.move(database, case, NominationAct.WITHDRAW, out)
 
@@ -87,27 +87,29 @@ def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(database_
 def test_stages_and_facets_are_counted(database_with_returns):
     database_with_returns.cases.record_nomination(samples.proposed("new", 2024))
     now = add_to_now(days=1, hours=1)
-    assert database_with_returns.records.count_cases_by_stage(NominationFilter(), now) == {
+    assert database_with_returns.case_queries.count_cases_by_stage(NominationFilter(), now) == {
         NominationStage.RETURNED: StageCount(5, 1),
         NominationStage.IN_BLOC: StageCount(1, 0),
     }
-    assert database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
+    assert database_with_returns.case_queries.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
     worded = NominationFilter(year=2024, text="đơn vị")
-    assert database_with_returns.records.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
+    assert database_with_returns.case_queries.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
     of_2024 = NominationFilter(year=2024, visible_to=EVERYTHING)
-    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
-    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
-    assert database_with_returns.records.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
+    assert database_with_returns.case_queries.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
+    assert database_with_returns.case_queries.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
+    assert database_with_returns.case_queries.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
 
 
 def test_counts_keep_step_with_whatever_is_written(database_with_returns):
     _withdraw(database_with_returns, "u3")
-    by_stage = database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.STAGE)
+    by_stage = database_with_returns.case_queries.count_cases_by_facet(NominationFilter(), Facet.STAGE)
     assert by_stage == {NominationStage.RETURNED: 4, NominationStage.WITHDRAWN: 1}
     still_open = NominationFilter(is_open=True)
-    assert database_with_returns.records.count_cases_by_facet(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
+    assert database_with_returns.case_queries.count_cases_by_facet(still_open, Facet.STAGE) == {
+        NominationStage.RETURNED: 4
+    }
     run_sql(database_with_returns, "DELETE FROM nominations WHERE unit_id = 'u3'")
-    assert database_with_returns.records.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {
+    assert database_with_returns.case_queries.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {
         NominationStage.RETURNED: 4
     }
 
@@ -125,11 +127,11 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
 
 def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
     database_with_returns.cases.record_round(samples.opened_round())
-    counts = database_with_returns.records.count_tasks_by_case_type(
+    counts = database_with_returns.case_queries.count_tasks_by_case_type(
         build_officer("u2"), NOW + timedelta(days=1, hours=1)
     )
     assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
         "nomination": (1, 1),
         "round": (1, 0),
     }
-    assert database_with_returns.records.count_tasks_by_case_type(build_officer("nobody"), NOW) == {}
+    assert database_with_returns.case_queries.count_tasks_by_case_type(build_officer("nobody"), NOW) == {}

@@ -27,9 +27,9 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(d
     database.cases.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
     voting = on(database, voting)
-    database.box.open(ballot, "open", NOW)
+    database.ballot_box.open(ballot, "open", NOW)
     assert not database.progress.is_count_due(voting.chain)
-    database.box.close(ballot.id, "close", add_to_now(hours=1))
+    database.ballot_box.close(ballot.id, "close", add_to_now(hours=1))
     assert database.progress.is_count_due(voting.chain)
     on(database, replace(voting, stage=RoundStage.COUNTED))
     assert not database.progress.is_count_due(voting.chain)
@@ -40,8 +40,8 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
     step = convened(listed)
     database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
-    database.box.open(ballot, "open", NOW)
-    database.box.close(ballot.id, "close", add_to_now(hours=1))
+    database.ballot_box.open(ballot, "open", NOW)
+    database.ballot_box.close(ballot.id, "close", add_to_now(hours=1))
     revisions = count(2)
 
     def is_moving(*votes, absent=0):

@@ -36,7 +36,7 @@ def sample_database(database: Database) -> Database:
 
 
 def search(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
-    return [one.subject for one in database.records.search_everything(text, visibility)]
+    return [one.subject for one in database.case_queries.search_everything(text, visibility)]
 
 
 @pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
@@ -56,10 +56,10 @@ def test_each_kind_is_found_by_what_people_call_it(sample_database):
 
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
-    unit = sample_database.records.search_everything("ban dân", EVERYTHING)[0]
+    unit = sample_database.case_queries.search_everything("ban dân", EVERYTHING)[0]
     assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
     assert unit.facts == {"before": "Ban Dân tộc"}
-    assert sample_database.records.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
+    assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
 
 
 @pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])

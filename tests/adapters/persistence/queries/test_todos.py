@@ -34,7 +34,7 @@ def database_with_tasks(database: Database) -> Database:
 
 
 def units(database: Database, filters: TodoCategory = TodoCategory(), **options: object) -> str:
-    found = database.records.list_todos(STANDING, NOW, filters, **options)  # type: ignore[arg-type]
+    found = database.case_queries.list_todos(STANDING, NOW, filters, **options)  # type: ignore[arg-type]
     return "".join(one.case.unit_id[1:] for one in found if one.case)
 
 
@@ -52,15 +52,17 @@ def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
 
 
 def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
-    first, *_, last = database_with_tasks.records.list_todos(STANDING, NOW)
+    first, *_, last = database_with_tasks.case_queries.list_todos(STANDING, NOW)
     assert (first.agencies, last.agencies) == ((), ("so-thue",))
-    (agency_task,) = database_with_tasks.records.list_todos(build_actor("x", (Role.AGENCY_OFFICER, "so-thue")), NOW)
+    (agency_task,) = database_with_tasks.case_queries.list_todos(
+        build_actor("x", (Role.AGENCY_OFFICER, "so-thue")), NOW
+    )
     assert (agency_task.task.act, agency_task.award_id) == ("answer_consultation", FLAG)
     assert agency_task.agencies == ()
 
 
 def test_parts_of_a_queue_are_counted(database_with_tasks):
-    sorts = database_with_tasks.records.count_by_category(STANDING, NOW + timedelta(minutes=1))
+    sorts = database_with_tasks.case_queries.count_by_category(STANDING, NOW + timedelta(minutes=1))
     assert sorts == {
         TodoCategory(APPRAISE, FLAG, is_unassigned=True): 2,
         TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True, is_unassigned=True): 1,

@@ -15,13 +15,13 @@ from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_
 
 def test_tasks_come_and_go_with_the_state(database):
     case = samples.propose(database)
-    assert database.records.list_case_tasks(case.chain) == ()
+    assert database.case_queries.list_case_tasks(case.chain) == ()
     back = samples.send_back(database, case, due_at=add_to_now(days=5))
-    (task,) = database.records.list_case_tasks(case.chain)
+    (task,) = database.case_queries.list_case_tasks(case.chain)
     assert (task.act, task.role, task.scope_id) == ("resubmit", Role.UNIT_OFFICER, "ban-dan-toc")
     assert (task.since, task.until, task.title) == (NOW, add_to_now(days=5), "Ban Dân tộc")
     samples.move(database, back, NominationAct.RESUBMIT, build_act("k3", build_officer("ban-dan-toc")))
-    assert database.records.list_case_tasks(case.chain) == ()
+    assert database.case_queries.list_case_tasks(case.chain) == ()
 
 
 def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(database):
@@ -30,7 +30,7 @@ def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(datab
     # This also extends the time for scoring.
     scored = samples.altered(samples.scored(opened.state, "u1", "90", "k2"), stage_since=add_to_now(days=1))
     database.cases.record_round(scored)
-    tasks = [one for one in database.records.list_case_tasks(opened.state.chain) if one.act == "submit_self_score"]
+    tasks = [one for one in database.case_queries.list_case_tasks(opened.state.chain) if one.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in tasks] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in tasks} == {scored.state.scores_due_at} != {opened.state.scores_due_at}
 
@@ -42,7 +42,7 @@ def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_dea
     def store(*tasks):
         with Session(database.engine) as session, session.begin():
             replace_tasks(session, first.subject, tasks)
-        return database.records.list_case_tasks(first.subject)
+        return database.case_queries.list_case_tasks(first.subject)
 
     with Session(database.engine) as session, session.begin():
         insert_tasks(session, [first, second, second])  # as an earlier release left them
@@ -56,7 +56,7 @@ def test_a_person_sees_the_tasks_of_their_current_appointments(database):
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
         actor = replace(build_actor("x"), appointments=held)
-        return [task.act for task in database.records.list_user_tasks(actor, at)]
+        return [task.act for task in database.case_queries.list_user_tasks(actor, at)]
 
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == ["submit_self_score"]
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO, NOW)) == []
@@ -79,7 +79,7 @@ def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(dat
         returned.append(samples.send_back(database, proposed.state).chain)
 
     def list_cases_with_same_acts(*cases: str) -> list[str]:
-        found = database.records.list_tasks_for_same_acts(cases, build_officer("u1"), NOW)
+        found = database.case_queries.list_tasks_for_same_acts(cases, build_officer("u1"), NOW)
         return sorted(task.subject for task in found)
 
     assert list_cases_with_same_acts(returned[0]) == returned
@@ -104,20 +104,20 @@ def _notice(key: str, account_id: str = "") -> Notice:
 def test_a_notice_is_sent_once(database):
     database.cases.notify(_notice("n1"))
     database.cases.notify(_notice("n1"))
-    assert database.records.list_notices(build_officer("u1"), NOW).items == (_notice("n1"),)
+    assert database.case_queries.list_notices(build_officer("u1"), NOW).items == (_notice("n1"),)
 
 
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
     database.cases.notify(_notice("n1", account_id="other"))
-    assert database.records.list_notices(build_officer("u1"), NOW).items == ()
-    assert len(database.records.list_notices(build_actor("other"), NOW).items) == 1
-    assert database.records.list_notices(build_officer("u2"), NOW).items == ()
+    assert database.case_queries.list_notices(build_officer("u1"), NOW).items == ()
+    assert len(database.case_queries.list_notices(build_actor("other"), NOW).items) == 1
+    assert database.case_queries.list_notices(build_officer("u2"), NOW).items == ()
 
 
 def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
         database.cases.notify(_notice(f"n{number}"))
-    first = database.records.list_notices(build_officer("u1"), NOW, limit=3)
-    rest = database.records.list_notices(build_officer("u1"), NOW, first.next_cursor, 3)
+    first = database.case_queries.list_notices(build_officer("u1"), NOW, limit=3)
+    rest = database.case_queries.list_notices(build_officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]
     assert rest.next_cursor == ""

@@ -92,7 +92,7 @@ def test_an_award_leaves_one_honour_however_often_it_is_written(database):
     assert honour.decision_number == "2051/QĐ-UBND"
     assert (honour.decided_on, honour.initiatives) == (date(2023, 11, 2), ("sk-1",))
     assert honour.nomination_id == step.state.id
-    (entry,) = database.records.list_chain_entries(CHAIN)
+    (entry,) = database.case_queries.list_chain_entries(CHAIN)
     assert (entry.entry.tag, entry.entry.role) == ("decision:honour:granted", "process")
 
 
@@ -112,7 +112,7 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
     records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
     database.cases.record_nomination(cancelled(step.state))
-    codes = {one.code for one in database.records.list_notices(samples.build_officer("so-y-te"), NOW).items}
+    codes = {one.code for one in database.case_queries.list_notices(samples.build_officer("so-y-te"), NOW).items}
     assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
 
 
@@ -133,9 +133,9 @@ def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
     assert database.cases.record_nomination(off) == first
     (honour,) = database.subject_records.record(UNIT).honours
     assert honour.cancelled
-    tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(CHAIN)]
+    tags = [hashed.entry.tag for hashed in database.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["decision:honour:granted", "decision:honour:annulled"]
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
     let_pass(database, in_appraisal(database, "again", achievement_id="lu-2023"))
 
 
@@ -143,7 +143,7 @@ def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_sam
     case = store(database, NominationStage.AWARDED)
     run_sql(database, "DELETE FROM facts")
     database.cases.record_nomination(cancelled(case))
-    assert database.records.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
+    assert database.case_queries.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
     assert database.subject_records.record(UNIT).honours == ()
 
 
@@ -201,7 +201,7 @@ def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
     assert database.cases.record_nomination(step) == database.cases.record_nomination(step)
     with pytest.raises(refusal, match="n-1"):
         let_pass(database, second)
-    assert database.records.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
+    assert database.case_queries.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
 
 
 GRASSROOTS, PROVINCIAL = "grassroots_emulation_fighter", "provincial_emulation_fighter"
@@ -240,7 +240,7 @@ def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
     first = let_pass(database, in_appraisal(database, "n-1", **claimed))
     database.cases.record_nomination(end(first))
     let_pass(database, in_appraisal(database, "n-2", **claimed))
-    assert database.records.get_nomination("n-2").stage is NominationStage.AWAITING_COUNCIL
+    assert database.case_queries.get_nomination("n-2").stage is NominationStage.AWAITING_COUNCIL
 
 
 def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
@@ -267,7 +267,7 @@ def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(databa
     cases = [store(database, NominationStage.IN_APPRAISAL, unit, **deed) for unit in (UNIT, "so-y-te")]
     for case in cases:
         let_pass(database, case)
-    stored = [database.records.get_nomination(case.id) for case in cases]
+    stored = [database.case_queries.get_nomination(case.id) for case in cases]
     assert [(one.stage, one.achievement_id) for one in stored] == [(NominationStage.AWAITING_COUNCIL, "lu-2023")] * 2
 
 
@@ -279,7 +279,7 @@ def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database)
     through, errors = race([partial(database.cases.record_nomination, passed(case)) for case in cases])
     assert len(through) == 1
     assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
-    stages = [database.records.get_nomination(case.id).stage for case in cases]
+    stages = [database.case_queries.get_nomination(case.id).stage for case in cases]
     assert sorted(stages) == ["awaiting_council", "in_appraisal", "in_appraisal"]
 
 
@@ -297,12 +297,12 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
         database.subject_records.record("so-y-te")
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
     again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
-    wrongly = database.records.get_nomination(honour.nomination_id)
+    wrongly = database.case_queries.get_nomination(honour.nomination_id)
     database.cases.record_nomination(apply_request(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
-    counted = database.records.count_by_report_category(NominationFilter(stages=HONOURED_STAGES, decided=year))
+    counted = database.case_queries.count_by_report_category(NominationFilter(stages=HONOURED_STAGES, decided=year))
     assert sum(counted.values()) == 1
 
 
@@ -349,7 +349,7 @@ def test_an_undone_decision_leaves_no_cancelled_honour(database):
     case = store(database, NominationStage.AWAITING_UNIT_DECISION)
     record(database, case, OWN_DECISION, TakeBack(OWN_DECISION.actor))
     assert database.subject_records.record(UNIT).honours == ()
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_an_honour_that_an_undo_restores_keeps_its_day(database):
@@ -371,7 +371,7 @@ def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("2052/QĐ-UBND", date(2023, 11, 1))
     assert honour.cancelled
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):

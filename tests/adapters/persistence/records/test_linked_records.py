@@ -71,7 +71,7 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(office):
     assert match(office, UNIT) == (MatchOutcome.SAME, [back])
     listed = office.database.subject_records.list_subjects_once([UNIT], with_people=True)
     assert [one.id for one in listed] == [back]
-    units, today = office.database.records.get_unit_histories(), office.now.date()
+    units, today = office.database.case_queries.get_unit_histories(), office.now.date()
     for unit_id, ids in ((UNIT, [back]), (B, [])):
         nominable = list_nominable_subjects(office.database, EVERYTHING, units, [unit_id], today, with_people=True)
         assert [one.id for one in nominable if one.id != unit_id] == ids
@@ -238,7 +238,7 @@ def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(office):
     office.database.history_imports.start_undo(first, "Nhầm danh sách", *office.stamp)
     finish_running_imports(office.database, HeldFiles())
     assert office.list_awards(at_b) == [(2019, "7")]
-    assert list(office.database.records.find_broken_audit_links()) == []
+    assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
 def test_an_undo_hands_a_row_over_although_a_linked_record_has_it_too(office):
@@ -320,7 +320,7 @@ def test_the_history_tells_no_unit_of_a_disciplinary_measure_unlogged(office):
     def list_kinds(visibility):
         return {
             one.entry.facts.get("fact_kind")
-            for one in office.database.records.list_chain_entries("subject:a", visibility)
+            for one in office.database.case_queries.list_chain_entries("subject:a", visibility)
         }
 
     assert "discipline" in list_kinds(Visibility(everything=True)) - list_kinds(

@@ -29,13 +29,13 @@ def test_a_declared_fact_counts_only_once_it_is_confirmed(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, PAPER, OFFICER, "k1", NOW)
     assert records.record(UNIT).ratings == ()
-    (task,) = database.records.list_user_tasks(STANDING, NOW)
+    (task,) = database.case_queries.list_user_tasks(STANDING, NOW)
     assert (task.subject, task.act, task.title) == (CHAIN, "confirm_fact", "Ban Dân tộc")
     records.confirm(UNIT, "f1", STANDING, "k2", add_to_now(hours=1))
     (rating,) = records.record(UNIT).ratings
     assert (rating.year, rating.level, rating.evidence) == (2022, "excellent", PAPER.sha256)
-    assert database.records.list_user_tasks(STANDING, NOW) == ()
-    tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(CHAIN)]
+    assert database.case_queries.list_user_tasks(STANDING, NOW) == ()
+    tags = [hashed.entry.tag for hashed in database.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["unit:fact:declared", "standing:fact:confirmed"]
 
 
@@ -49,12 +49,12 @@ def test_each_act_delivered_twice_is_done_once(database):
         struck = records.strike(UNIT, "f1", "Nhầm năm", STANDING, "k3", add_to_now(hours=2))
     for _ in range(2):
         closed = records.close_year(UNIT, 2022, STANDING, "k4", add_to_now(hours=3))
-    chain = database.records.list_chain_entries(CHAIN)
+    chain = database.case_queries.list_chain_entries(CHAIN)
     receipts = declared, confirmed, struck, closed
     assert [one.hash for one in chain] == [one.hash for one in receipts]
     assert records.record(UNIT).ratings == ()
     assert records.record(UNIT).known_years == {2022}
-    assert list(database.records.find_broken_audit_links()) == []
+    assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_a_key_belongs_to_one_act_of_one_person(database):
@@ -77,7 +77,7 @@ def test_what_is_refused_leaves_nothing_behind(database):
         records.declare("nobody", "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     with pytest.raises(Unknown):
         records.confirm(UNIT, "f9", STANDING, "k1", NOW)
-    assert database.records.list_chain_entries(CHAIN) == ()
+    assert database.case_queries.list_chain_entries(CHAIN) == ()
     assert records.file(UNIT).facts == ()
 
 

@@ -53,7 +53,7 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     flag = issue(database, title(database, "flag", 8))
     cancelling = samples.altered(
-        samples.drafted((database.records.get_nomination("flag"),), "c-1"),
+        samples.drafted((database.case_queries.get_nomination("flag"),), "c-1"),
         recipients=flag.recipients,
         kind=DecisionKind.CANCEL,
         refers_to=flag.id,

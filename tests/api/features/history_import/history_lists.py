@@ -4,11 +4,11 @@ import csv
 from datetime import date
 from io import StringIO
 
-from api.features.history_import.check import HistoryCheck, check_history_list
+from api.features.history_import.check import HistoryCheck, check_history_spreadsheet
 from api.features.history_import.setting import HistorySetting
 from api.features.list_import.list_preview import RowFilter
 from suyton.adapters.features.history_import.store import decode_batch
-from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compressed_json
 from suyton.domain.units.organisation import Province
 from suyton.wording import Wording
@@ -69,8 +69,8 @@ def check_list(database, content, answers=None, tables=(), wanted=None):
     worksheets = read_worksheets_to_compressed_json(
         content if isinstance(content, bytes) else save_workbook(content), True
     )
-    check = HistoryCheck(SETTING, ListMapping(tables, answers or {}), {}, range(0), wanted or RowFilter())
-    return check_history_list(check, worksheets, database.history_imports, lambda _: None)
+    check = HistoryCheck(SETTING, SpreadsheetMapping(tables, answers or {}), {}, range(0), wanted or RowFilter())
+    return check_history_spreadsheet(check, worksheets, database.history_imports, lambda _: None)
 
 
 def list_changes(checked):

@@ -78,13 +78,15 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         monkeypatch.setattr("suyton.adapters.features.portal.progress_reporter.RETRY_DELAY", timedelta())
         small.stumbles_over = NUMBER
         place = await report_all(portal)
-        assert place == service.database.order.assign_and_get_last_position(), "one that is refused holds up no other"
+        assert place == service.database.audit_order.assign_and_get_last_position(), (
+            "one that is refused holds up no other"
+        )
         assert NUMBER not in small.dossiers
-        (waits,) = service.database.untold.list_items_by_chain().values()
+        (waits,) = service.database.portal_backlog.list_items_by_chain().values()
         assert (waits.chain, waits.reason) == (f"nomination:{case}", "TraCuuHoSo: HTTP 500")
         small.stumbles_over = ""
         await report_all(portal, place)
-        assert not service.database.untold.list_items_by_chain()
+        assert not service.database.portal_backlog.list_items_by_chain()
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "4"
         assert small.dossiers[NUMBER]["MaTTHC"] == "1.000898"
         assert small.dossiers[NUMBER]["ChuHoSo"] == "Sở Công Thương"
@@ -122,11 +124,11 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         # As the service has put it together, but for where the portal is.
         intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
         intake._access = access(tmp_path, url)
-        place = service.database.order.assign_and_get_last_position()
+        place = service.database.audit_order.assign_and_get_last_position()
         for _ in range(2):
             await intake.run_once()
-        service.database.order.assign_and_get_last_position()
-        entered = [one.sealed.entry for one in service.database.order.list_entries_after(place, 99)]
+        service.database.audit_order.assign_and_get_last_position()
+        entered = [one.sealed.entry for one in service.database.audit_order.list_entries_after(place, 99)]
         (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
         assert (entry.tag, entry.on_behalf_of) == ("unit:nomination:proposed", "so-y-te")
         assert [paper.kind for paper in entry.attachments] == [*KINDS]

@@ -34,10 +34,10 @@ async def office(client: httpx.AsyncClient) -> ApiClient:
     return await joined(client, "phan-mem-so-noi-vu", "standing_officer/so-noi-vu")
 
 
-async def send_event(told_by: ApiClient, type_: str, id_: str, data: Json, **more: str) -> httpx.Response:
+async def send_event(source_event: ApiClient, type_: str, id_: str, data: Json, **more: str) -> httpx.Response:
     """Send an event as another system does, with its id as the only key."""
     event = {"specversion": "1.0", "source": "/can-bo", "id": id_, "type": type_, "data": data}
-    return await told_by.client.post(f"{API}/inbox", json=event | more, headers=told_by.headers)
+    return await source_event.client.post(f"{API}/inbox", json=event | more, headers=source_event.headers)
 
 
 async def test_a_rating_is_recorded_once_with_its_source(client, staff):

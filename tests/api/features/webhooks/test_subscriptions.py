@@ -44,7 +44,7 @@ async def test_administrators_alone_manage_subscriptions(client_without_temporal
     assert (await admin.read(here))["keys"][1:] == listed["keys"]
     ended = await admin.act(f"{here}/end", {"reason": "Ngừng dùng"})
     assert ended.json()["stage"] == "ended"
-    assert list(sqlite_database.records.find_broken_audit_links()) == []
+    assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_database):

@@ -59,12 +59,12 @@ async def publish(office, here=HERE, **more):
 
 
 def awaited(registrar, chain=f"exemplar:{MODEL}"):
-    return {(one.act, one.scope_id) for one in registrar.database.records.list_case_tasks(chain)}
+    return {(one.act, one.scope_id) for one in registrar.database.case_queries.list_case_tasks(chain)}
 
 
 def awarded(registrar, **fields):
     """Another case of the flag's unit, which the unit decides itself."""
-    flag, unit = registrar.database.records.get_nomination(AWARDED), registrar.actor("ban-dan-toc")
+    flag, unit = registrar.database.case_queries.get_nomination(AWARDED), registrar.actor("ban-dan-toc")
     blank = replace(flag, id="2026.other", year=2026, award_id=MERIT, round_id="", decision_id="")
     new = replace(blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields)
     case = registrar.moved(new, NominationAct.PROPOSE, registrar.act(unit))
@@ -141,7 +141,7 @@ async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, registrar, o
     assert (await publish(office, here)).is_success
     registrar.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
     assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
-    assert registrar.database.records.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
+    assert registrar.database.case_queries.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
     assert awaited(registrar, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
 
 
@@ -181,7 +181,7 @@ async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(registra
 
 
 async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, registrar, office):
-    case = registrar.database.records.get_nomination(AWARDED)
+    case = registrar.database.case_queries.get_nomination(AWARDED)
     case = registrar.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
     registrar.process(case, NominationAct.CANCEL)
@@ -194,7 +194,7 @@ async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, regist
 
 async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, registrar, office, unit, taker):
     async def public_and_counted():
-        year = registrar.database.records.get_exemplar(MODEL).published_on.year
+        year = registrar.database.case_queries.get_exemplar(MODEL).published_on.year
         counts = await office.read("/statistics/exemplars", year=year)
         assert (counts["found"], counts["taken_up"]) == (1, 1)
         reached = (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"]
@@ -220,7 +220,7 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, regis
 async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, office, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
     table = AdoptScoreTable(registrar.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
-    registrar.done(registrar.database.records.get_round(BY_TABLE), table)
+    registrar.done(registrar.database.case_queries.get_round(BY_TABLE), table)
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, AWAITED)
@@ -235,7 +235,7 @@ def test_a_unit_is_reminded_once_and_not_before_its_time(registrar):
     reminded = []
     for days in (1, 60, 61):
         registrar.database.exemplars.remind_units_of_due_reports(registrar.now + timedelta(days))
-        notices = registrar.database.records.list_notices(registrar.actor(AWAITED), registrar.now).items
+        notices = registrar.database.case_queries.list_notices(registrar.actor(AWAITED), registrar.now).items
         reminded.append([one.code for one in notices].count("uptake_due"))
     assert reminded == [0, 1, 1]
 
@@ -250,17 +250,17 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, o
     await office.do(f"{HERE}/correction", pictured)
     response = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
     assert (response.headers["content-type"], b"was taken" in response.content) == ("image/jpeg", False)
-    records, store = registrar.database.records, app.state.container.store
+    queries, store = registrar.database.case_queries, app.state.container.store
     if way == "on request":
         await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
         await office.do(f"{HERE}/destruction", {})
     else:
         destroy = DestroyDossier(registrar.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
-        registrar.done(records.get_nomination(AWARDED), destroy)
-    notices = records.list_notices(registrar.actor("ban-dan-toc"), registrar.now)
-    left = repr((records.get_exemplar(MODEL), records.list_chain_entries(f"exemplar:{MODEL}"), notices))
+        registrar.done(queries.get_nomination(AWARDED), destroy)
+    notices = queries.list_notices(registrar.actor("ban-dan-toc"), registrar.now)
+    left = repr((queries.get_exemplar(MODEL), queries.list_chain_entries(f"exemplar:{MODEL}"), notices))
     assert not [one for one in ("Hà Thị Na", PERSON, "chợ", picture["sha256"]) if one in left]
-    assert not list(records.find_broken_audit_links())
+    assert not list(queries.find_broken_audit_links())
     registrar.database.verifications.verify("night", store, "")
     assert not store.has(picture["sha256"])
     await sign_in(visitor, "so-noi-vu")
@@ -275,7 +275,7 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, registrar, lan
         form = (await open_page(visitor, f"{HERE}/edit")).form("correct_exemplar")
         answer = await visitor.post(form.action, data=form.untouched | change | {"reason": "Sai số"})
         assert answer.status_code == 303, read_page(answer.text).text
-    method = registrar.database.records.get_exemplar(MODEL).method
+    method = registrar.database.case_queries.get_exemplar(MODEL).method
     assert ([one.after for one in method.gains], len(method.steps)) == ([Decimal("1240.125")], 1)
 
 
@@ -295,13 +295,13 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert awaited(registrar, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303
     assert awaited(registrar, f"movement:{MOVEMENT}") == set()
-    model = registrar.database.records.get_exemplar(build_exemplar_id(case.id))
+    model = registrar.database.case_queries.get_exemplar(build_exemplar_id(case.id))
     assert [(one.before, one.after) for one in model.method.gains] == [(310, 1240), (4.5, 2)]
     assert awaited(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
 async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, office):
-    case = registrar.database.records.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
+    case = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
     registrar.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=registrar.now)
     [found] = await office.read_list("/exemplars/suggestions", year=2023)
     assert found["nomination_id"] == case.id
@@ -314,5 +314,5 @@ async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason
 
 async def test_the_last_acts_name_their_model_and_their_movement(visitor, registrar):
     page = await open_as(visitor, "so-noi-vu", "/recent")
-    assert registrar.database.records.get_exemplar(MODEL).title in page.text
+    assert registrar.database.case_queries.get_exemplar(MODEL).title in page.text
     assert "Chuyển đổi số 2026-2030" in page.text

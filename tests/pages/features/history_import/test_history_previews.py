@@ -79,7 +79,7 @@ async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_pr
     may_begin, check = threading.Event(), history_import.check_in_own_process
     monkeypatch.setattr(running_checks, "WAIT_SECONDS", 0)
     monkeypatch.setattr(history_import, "check_in_own_process", lambda *args: may_begin.wait() and check(*args))
-    monkeypatch.delattr(history_import, "check_history_list")
+    monkeypatch.delattr(history_import, "check_history_spreadsheet")
     await sign_in(importer.client, "so-noi-vu")
     form = (await open_page(importer.client, "/history-imports")).form("import_history")
     file = "cu.tsv", paste(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
@@ -110,7 +110,7 @@ def import_as_version_1_1_did(importer, text):
 
 
 def store_import(importer, text, rows):
-    imports, province = importer.database.history_imports, importer.database.records.get_province("bac-kan")
+    imports, province = importer.database.history_imports, importer.database.case_queries.get_province("bac-kan")
     batches = encode_batches(imports.plan_import(rows, province.standing_body_id, range(0)).changes)
     file = importer.store.put(BytesIO(text.encode()), "text/plain", "danh-sach.txt", "history_list")
     act = Act("old", importer.database.accounts.get_actor("so-noi-vu"), datetime.now(UTC))

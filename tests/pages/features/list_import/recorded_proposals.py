@@ -17,7 +17,7 @@ class Proposed(RecordedActs):
 
     def __init__(self, app: FastAPI) -> None:
         super().__init__()
-        self._openings = app.state.container.acts.openings
+        self._openings = app.state.container.acts.opener
         self.sent: dict[str, tuple[Any, ...]] = {}
 
     def build_nomination_case(self, request: Propose, candidature: Candidature) -> NominationCase:

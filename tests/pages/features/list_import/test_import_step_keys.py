@@ -5,7 +5,7 @@ from unittest.mock import create_autospec
 
 import pytest
 
-from api.features.list_import.import_steps import ListStep
+from api.features.list_import.import_steps import ImportStep
 from api.services.acts.dispatcher import Acts
 from api.services.acts.people import AccountActs
 from api.services.acts.units import UnitActs
@@ -28,5 +28,5 @@ YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v
 )
 async def test_an_import_step_keeps_its_released_key(what, method, arguments, released_key):
     act = create_autospec(method)  # refuses a keyword that the real method lacks
-    await ListStep(what, (), partial(act, "service", "actor", **arguments)).run("form")
+    await ImportStep(what, (), partial(act, "service", "actor", **arguments)).run("form")
     assert act.call_args.kwargs["key"] == f"form.{released_key}"

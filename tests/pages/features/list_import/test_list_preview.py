@@ -34,7 +34,7 @@ async def clerk(app, recorded):
 
 
 def list_short_names(database):
-    return {unit.name: unit.short_name for unit in database.records.list_units()}
+    return {unit.name: unit.short_name for unit in database.case_queries.list_units()}
 
 
 async def submit(client, form, changes, **files):

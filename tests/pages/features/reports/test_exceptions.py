@@ -46,7 +46,7 @@ def record(registrar, case, request, at, *, facts=(), **changes):
 
 @pytest.fixture(scope="module", autouse=True)
 def exceptions(populated):
-    record_exceptions(populated, populated.database.records.get_round("2023.vhxh"))
+    record_exceptions(populated, populated.database.case_queries.get_round("2023.vhxh"))
 
 
 def record_exceptions(registrar, round_):
@@ -110,7 +110,7 @@ def test_a_late_dossier_names_who_accepted_it(populated):
 
 
 def test_a_decision_that_was_signed_late_is_listed(registrar):
-    draft = registrar.database.records.get_decision("d-1")
+    draft = registrar.database.case_queries.get_decision("d-1")
     registrar.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
     signed_at = registrar.signed(draft).signed_at
     year = draft.due_at.astimezone(HANOI).year
@@ -157,7 +157,7 @@ def test_more_cases_cost_no_more_queries(registrar):
 
     count_queries()  # fills the cache of rulebooks
     before = count_queries()
-    record_exceptions(registrar, registrar.database.records.get_round("2023.vhxh"))
+    record_exceptions(registrar, registrar.database.case_queries.get_round("2023.vhxh"))
     assert count_queries() == before
 
 
@@ -266,7 +266,7 @@ async def test_the_auditors_home_leads_to_the_exceptions(visitor):
     ],
 )
 def test_an_act_is_listed_under_the_kinds_that_it_declares(registrar, tag, stage, facts, kinds):
-    case = registrar.proposed(registrar.database.records.get_round("2023.vhxh"), UNDONE, FLAG)
+    case = registrar.proposed(registrar.database.case_queries.get_round("2023.vhxh"), UNDONE, FLAG)
     request = Withdraw(registrar.actor(UNDONE), "Rút")
     step = request.validate_and_apply(case, replace(registrar.act(request.actor, "Rút"), at=on(1)), registrar.rulebook)
     registrar.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))

@@ -50,7 +50,7 @@ async def test_api_clients_get_the_same_figures_within_their_visibility(visitor)
 
 @pytest.mark.parametrize(("days", "drawn"), [((0.02, 0.4), 0), ((0.4, 12), 1), ((2, 12), 2)])
 async def test_a_time_under_a_day_is_not_drawn(visitor, app, monkeypatch, days, drawn):
-    records = type(app.state.container.records)
+    records = type(app.state.container.case_queries)
     compute, stages = records.compute_statistics, (NominationStage.IN_APPRAISAL, NominationStage.IN_SIGNING)
     pace = Pace(3, dict(zip(stages, days, strict=True)))
     monkeypatch.setattr(records, "compute_statistics", lambda *given: replace(compute(*given), pace=pace))

@@ -51,7 +51,7 @@ class Received:
 
 def opt_in_and_notify(database: Database, login: str, address: str) -> None:
     """Opt somebody in to e-mails, and give them a notice that contains a reason."""
-    database.letters.save_preferences(EmailPreferences(login, address, "vi", LONG_AGO))
+    database.emails.save_preferences(EmailPreferences(login, address, "vi", LONG_AGO))
     facts = {"unit": "Ban Dân tộc", "award": "provincial_emulation_flag", "reason": "bí mật"}
     notice = Notice(
         f"n-{login}", Role.UNIT_OFFICER, login, "nomination:x", "nomination_withdrawn",

@@ -55,7 +55,7 @@ def mailbox(received: Received) -> Iterator[SmtpServer]:
 async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, mailbox, received):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     opt_in_and_notify(demo_database, "so-y-te", "gone@example.vn")
-    demo_database.letters.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
+    demo_database.emails.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
     set_by(demo_database, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
     client: Client = dev_server.client
     post = SmtpMailer(demo_database, PUBLIC, mailbox)
@@ -69,7 +69,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
     assert "Ban Dân tộc đã rút đề nghị" in text
     assert "bí mật" not in text, "what people wrote stays inside"
     assert f"{PUBLIC}/tasks" in text
-    (refused,) = demo_database.letters.list_sent_emails("so-y-te")
+    (refused,) = demo_database.emails.list_sent_emails("so-y-te")
     assert refused.refusal.startswith("550")
 
 
@@ -79,7 +79,7 @@ async def test_emails_wait_while_the_mail_server_is_unavailable(demo_database):
     today = date(2026, 3, 5)
     with pytest.raises(MailUnavailable):
         await asyncio.to_thread(unavailable.deliver, today)
-    assert demo_database.letters.list_sent_emails(UNIT) == ()
+    assert demo_database.emails.list_sent_emails(UNIT) == ()
     without_server = SmtpMailer(demo_database, PUBLIC)
     assert without_server.deliver(today) == 1, "without a server it is only shown"
     assert without_server.deliver(today + timedelta(days=1)) == 0, "no news, no letter"
@@ -91,7 +91,7 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     at_once = EmailPreferences(
         UNIT, "lan@example.vn", "vi", LONG_AGO, EmailFrequency.NEVER, EmailFrequency.MORNING, EmailFrequency.AT_ONCE
     )
-    demo_database.letters.save_preferences(at_once)
+    demo_database.emails.save_preferences(at_once)
     step = samples.at_stage(NominationStage.RETURNED, UNIT)
     due = datetime.now(UTC) + timedelta(days=1)
     returned = replace(step.state, due_at=due)
@@ -99,11 +99,11 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     post, thursday, holiday = SmtpMailer(demo_database), date(2026, 4, 23), date(2026, 4, 30)
     assert (post.hurry(holiday), post.deliver(holiday)) == (0, 0), "30 April is a holiday"
     assert (post.hurry(thursday), post.hurry(thursday)) == (1, 0), "told once"
-    (news,) = demo_database.letters.list_sent_emails(UNIT)
+    (news,) = demo_database.emails.list_sent_emails(UNIT)
     assert "đã rút đề nghị" in news.text
     assert "Đang chờ xử lý" not in news.text
     assert (post.deliver(thursday), post.deliver(thursday)) == (1, 0)
-    morning, _ = demo_database.letters.list_sent_emails(UNIT)
+    morning, _ = demo_database.emails.list_sent_emails(UNIT)
     assert morning.subject == "Suy Tôn: 1 việc đang chờ xử lý"
     assert "đã rút đề nghị" not in morning.text
     assert post.deliver(thursday + timedelta(days=1)) == 1, "what waits is told every morning"
@@ -112,11 +112,11 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
 def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     now = datetime.now(UTC)
-    (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), now).items
+    (notice,) = demo_database.case_queries.list_notices(demo_database.accounts.get_actor(UNIT), now).items
     for number in range(79):
         demo_database.cases.notify(replace(notice, key=f"n-{number}"))
     assert SmtpMailer(demo_database).deliver(date(2026, 4, 23)) == 1
-    (message,) = demo_database.letters.list_sent_emails(UNIT)
+    (message,) = demo_database.emails.list_sent_emails(UNIT)
     assert " 60 " in message.text, "twenty are named"
 
 
@@ -124,10 +124,10 @@ def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post, thursday = SmtpMailer(demo_database), date(2026, 4, 23)
     assert post.deliver(thursday) == 1
-    (notice,) = demo_database.records.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
+    (notice,) = demo_database.case_queries.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
     demo_database.cases.notify(replace(notice, key="again"))
     assert [post.deliver(thursday + timedelta(days=days)) for days in (1, 2)] == [1, 0]
-    assert demo_database.letters.list_sent_emails(UNIT)[0].text.count("đã rút đề nghị") == 1
+    assert demo_database.emails.list_sent_emails(UNIT)[0].text.count("đã rút đề nghị") == 1
 
 
 def test_nobody_is_written_to_after_their_last_day(demo_database):
@@ -138,7 +138,7 @@ def test_nobody_is_written_to_after_their_last_day(demo_database):
         demo_database.people.get_person(UNIT), leaving, "k", then, load_rule_packs().packs()[-1]
     )
     assert demo_database.people.get_person(UNIT).closes_at < datetime.now(UTC)
-    assert demo_database.letters.list_preferences_by_frequency(EmailFrequency.MORNING) == ()
+    assert demo_database.emails.list_preferences_by_frequency(EmailFrequency.MORNING) == ()
 
 
 def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbox, received):
@@ -152,7 +152,7 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbo
         opt_in_and_notify(demo_database, login, address)
     assert SmtpMailer(demo_database, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
     assert [one["To"] for one in received.letters] == ["lan@example.vn"]
-    refusals = [demo_database.letters.list_sent_emails(one)[0].refusal for one in addresses]
+    refusals = [demo_database.emails.list_sent_emails(one)[0].refusal for one in addresses]
     assert [one[:3] for one in refusals] == ["552", "553", "553", ""]
 
 
@@ -160,10 +160,10 @@ def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, m
     opt_in_and_notify(demo_database, UNIT, "grey@example.vn")
     post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
-    (message,) = demo_database.letters.list_sent_emails(UNIT)
+    (message,) = demo_database.emails.list_sent_emails(UNIT)
     assert (message.refusal, received.letters) == ("450 4.2.0 greylisted", [])
     assert (post.hurry(today), post.hurry(today)) == (1, 0)
-    (message,) = demo_database.letters.list_sent_emails(UNIT)
+    (message,) = demo_database.emails.list_sent_emails(UNIT)
     assert (message.refusal, len(received.letters)) == ("", 1)
 
 
@@ -180,7 +180,7 @@ THURSDAY = date(2026, 4, 23)
 
 def wants_tasks_at_once(database):
     wish = EmailPreferences(UNIT, "lan@example.vn", "vi", LONG_AGO, waiting=EmailFrequency.AT_ONCE)
-    database.letters.save_preferences(wish)
+    database.emails.save_preferences(wish)
 
 
 def await_dossier(database, case, since):
@@ -205,14 +205,14 @@ def test_more_tasks_than_an_email_names_are_reported_once(demo_database):
         await_dossier(demo_database, f"case-{number}", datetime.now(UTC))
     post = SmtpMailer(demo_database)
     assert (post.hurry(THURSDAY), post.hurry(THURSDAY)) == (1, 0)
-    assert " 17 " in demo_database.letters.list_sent_emails(UNIT)[0].text
+    assert " 17 " in demo_database.emails.list_sent_emails(UNIT)[0].text
 
 
 def test_what_an_older_version_has_reported_is_not_reported_again(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post = SmtpMailer(demo_database)
     assert post.deliver(THURSDAY) == 1
-    demo_database.letters.record_sent_email(replace(demo_database.letters.list_sent_emails(UNIT)[0], reported=None))
+    demo_database.emails.record_sent_email(replace(demo_database.emails.list_sent_emails(UNIT)[0], reported=None))
     assert post.deliver(THURSDAY + timedelta(days=1)) == 0
 
 

@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from api.services.background.service_health import REFUSALS_IN_A_ROW, ServiceHealth
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
-from suyton.adapters.features.email.store import Letter
+from suyton.adapters.features.email.store import SentEmail
 from suyton.adapters.temporal.connection import connect
 from suyton.domain.email_preferences import EmailFrequency
 from suyton.ports import MailUnavailable
@@ -104,15 +104,15 @@ def test_with_a_ca_file_nothing_is_sent_in_clear_text_and_an_outage_ends_without
         url = f"smtp://localhost:{port}"
         with pytest.raises(MailUnavailable):
             build_mailer(database, url, certificate).deliver(TODAY)
-        assert database.letters.find_outage()
+        assert database.emails.find_outage()
         assert build_mailer(database, url).hurry(TODAY) == len(letters) == 0
-    assert database.letters.find_outage() is None
+    assert database.emails.find_outage() is None
 
 
 async def test_the_status_names_a_relay_that_refuses_everybody_but_no_address(sqlite_database, tmp_path):
     def record(refusal):
         now = datetime.now(UTC)
-        sqlite_database.letters.record_sent_email(Letter(UNIT, TODAY, "", "", now, EmailFrequency.MORNING, refusal))
+        sqlite_database.emails.record_sent_email(SentEmail(UNIT, TODAY, "", "", now, EmailFrequency.MORNING, refusal))
 
     for _ in range(REFUSALS_IN_A_ROW):
         assert await list_mail_troubles(sqlite_database, tmp_path) == {}

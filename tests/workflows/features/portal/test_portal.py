@@ -20,7 +20,7 @@ pytestmark = pytest.mark.slow
 
 
 async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):
-    client, portal = dev_server.client, PlainPortal(sqlite_database.order)
+    client, portal = dev_server.client, PlainPortal(sqlite_database.audit_order)
     reporting = ScheduleActionStartWorkflow(PortalWorkflow.run, id="portal-by-turns", task_queue="portal")
     schedule = await client.create_schedule("portal-by-turns", Schedule(reporting, ScheduleSpec()))
 
@@ -33,7 +33,7 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         run = begun.info.recent_actions[-1].action
         assert isinstance(run, ScheduleActionExecutionStartWorkflow)
         handle = client.get_workflow_handle(run.workflow_id, run_id=run.first_execution_run_id, result_type=int)
-        assert await handle.result() == sqlite_database.order.assign_and_get_last_position()
+        assert await handle.result() == sqlite_database.audit_order.assign_and_get_last_position()
 
     paperwork = plain_paperwork()
     async with build_worker(client, sqlite_database, paperwork, portal=portal, task_queue="portal"):

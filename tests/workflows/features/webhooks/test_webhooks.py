@@ -169,7 +169,7 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     await subscribed.running.result()
     assert subscribed.now.is_closed
     assert len(subscribed.receiver.seen) == 1
-    assert list(subscribed.database.records.find_broken_audit_links()) == []
+    assert list(subscribed.database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):

@@ -4,9 +4,9 @@ from io import BytesIO
 
 import pytest
 
-from suyton.adapters.spreadsheets import choice_lists
-from suyton.adapters.spreadsheets.list_format import RENAMED, Column, ListFormat
+from suyton.adapters.spreadsheets import entry_reading
 from suyton.adapters.spreadsheets.list_templates import build_import_template_xlsx
+from suyton.adapters.spreadsheets.spreadsheet_format import RENAMED, Column, SpreadsheetFormat
 from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()
@@ -54,7 +54,7 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
         filled = [{"asked": _listed(then, key)}]
         earlier = build_import_template_xlsx(("Danh sách", "Lựa chọn"), "", [column(then, key)], filled)
         today = column(WORDING.format_message(language, key), key)
-        (row,) = choice_lists.read_spreadsheet_list(BytesIO(earlier), ListFormat([today])).rows
+        (row,) = entry_reading.parse_spreadsheet(BytesIO(earlier), SpreadsheetFormat([today])).rows
         assert (row.values, row.faults) == ({"asked": key}, [])
 
 
@@ -67,5 +67,5 @@ def test_what_a_choice_is_called_now_stands_in_the_wording():
 def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
     asked = column("Auditor", "role.auditor")
     filled = build_import_template_xlsx(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
-    (row,) = choice_lists.read_spreadsheet_list(BytesIO(filled), ListFormat([asked])).rows
+    (row,) = entry_reading.parse_spreadsheet(BytesIO(filled), SpreadsheetFormat([asked])).rows
     assert [(one.place, one.sentence) for one in row.faults] == [("List!A4", "cell_fault.no_choice")]

@@ -14,20 +14,20 @@ from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
 from suyton.adapters.spreadsheets.date_columns import DateColumn, decide_shown_order
 from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading
-from suyton.adapters.spreadsheets.list_format import (
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import (
     NO_NAME,
     REMARK,
     TAKE,
     Column,
-    FilledList,
-    ListEntry,
-    ListFormat,
+    ParsedSpreadsheet,
     Question,
     RowPart,
+    SpreadsheetEntry,
+    SpreadsheetFormat,
 )
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
-from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
-from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.unused_words import find_unused_words
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
@@ -37,45 +37,51 @@ from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""
-EXTRA_ENTRIES, EXTRA_ENTRIES_OF_LONG_LIST = 2_000, 50_000
+EXTRA_ENTRIES, EXTRA_ENTRIES_IF_LONG = 2_000, 50_000
 
 
-def read_spreadsheet_list(
-    content: BinaryIO, list_format: ListFormat, mapping: ListMapping | None = None, saved: SavedMapping | None = None
-) -> FilledList:
+def parse_spreadsheet(
+    content: BinaryIO,
+    spreadsheet_format: SpreadsheetFormat,
+    mapping: SpreadsheetMapping | None = None,
+    saved: SavedMapping | None = None,
+) -> ParsedSpreadsheet:
     """Read a list with the user's corrections. Raises FileUnusable if it is not a spreadsheet."""
-    pages = read_worksheets(content, is_long=list_format.is_long)
-    return read_list_from_worksheets(pages, list_format, mapping or ListMapping(), saved or SavedMapping())
+    pages = read_worksheets(content, is_long=spreadsheet_format.is_long)
+    return parse_worksheets(pages, spreadsheet_format, mapping or SpreadsheetMapping(), saved or SavedMapping())
 
 
-def read_list_from_worksheets(
-    pages: Iterable[WorksheetPage], list_format: ListFormat, mapping: ListMapping, saved: SavedMapping
-) -> FilledList:
+def parse_worksheets(
+    pages: Iterable[WorksheetPage],
+    spreadsheet_format: SpreadsheetFormat,
+    mapping: SpreadsheetMapping,
+    saved: SavedMapping,
+) -> ParsedSpreadsheet:
     """Read a spreadsheet with the user's corrections. Raises FileUnusable if it has too many entries."""
-    builder = _EntryBuilder(list_format, mapping, saved)
+    builder = _EntryBuilder(spreadsheet_format, mapping, saved)
     tables = find_tables(
         pages,
         list(builder.headings.values()),
         mapping.tables,
         {key: name for key, name in saved.columns.items() if name != IGNORED},
         splits_side_by_side=True,
-        guess_more_columns=list_format.guess_more_columns,
+        guess_more_columns=spreadsheet_format.guess_more_columns,
     )
     read = [table for table in tables if table.should_be_imported]
-    dates = _build_date_columns(read, list_format.columns, mapping)
-    extra = EXTRA_ENTRIES_OF_LONG_LIST if list_format.is_long else EXTRA_ENTRIES
+    dates = _build_date_columns(read, spreadsheet_format.columns, mapping)
+    extra = EXTRA_ENTRIES_IF_LONG if spreadsheet_format.is_long else EXTRA_ENTRIES
     most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
-    readers = (_TableReader(builder, list_format, one, own, most) for one, own in zip(read, dates, strict=True))
+    readers = (_TableReader(builder, spreadsheet_format, one, own, most) for one, own in zip(read, dates, strict=True))
     entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
-    return FilledList(
-        list_format, mapping, entries, tuple(tables), tuple(builder.questions.values()), tuple(builder.dropped)
+    return ParsedSpreadsheet(
+        spreadsheet_format, mapping, entries, tuple(tables), tuple(builder.questions.values()), tuple(builder.dropped)
     )
 
 
 def _build_date_columns(
-    tables: Sequence[Table], columns: Iterable[Column], mapping: ListMapping
+    tables: Sequence[Table], columns: Iterable[Column], mapping: SpreadsheetMapping
 ) -> list[dict[int, DateColumn]]:
     """Build each table's columns of dates. One whose own dates do not tell their order follows the others."""
     fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
@@ -115,23 +121,23 @@ class _TableReader:
     def __init__(
         self,
         builder: "_EntryBuilder",
-        list_format: ListFormat,
+        spreadsheet_format: SpreadsheetFormat,
         table: Table,
         dates: Mapping[int, DateColumn],
         most_entries: int,
     ) -> None:
         self._most_entries = most_entries
-        self._builder, self._format, self._table = builder, list_format, table
-        self._columns = {column.id: column for column in list_format.columns}
-        self._name = list_format.name_column.id
-        self._name_heading = list_format.name_column.heading
+        self._builder, self._format, self._table = builder, spreadsheet_format, table
+        self._columns = {column.id: column for column in spreadsheet_format.columns}
+        self._name = spreadsheet_format.name_column.id
+        self._name_heading = spreadsheet_format.name_column.heading
         self._mapped = set(table.columns.values())
         self._lacking = {name: one.heading for name, one in self._columns.items() if name not in self._mapped}
         self._dates = dates
-        repeated = next((one for one in list_format.columns if one.clues.split), None)
+        repeated = next((one for one in spreadsheet_format.columns if one.clues.split), None)
         self._splitter = (
-            list_format.build_splitter(table)
-            if list_format.build_splitter
+            spreadsheet_format.build_splitter(table)
+            if spreadsheet_format.build_splitter
             else repeated and _RepeatedValues(table, repeated, builder.headings[repeated.id])
         )
         self._split_fields = self._splitter.fields if self._splitter else ()
@@ -140,7 +146,7 @@ class _TableReader:
         self._numbering = {c for c, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
         self._read_tick = cache(self._convert_tick)
 
-    def read_rows(self) -> Iterator[ListEntry]:
+    def read_rows(self) -> Iterator[SpreadsheetEntry]:
         above: dict[str, str] = {}
         carried: set[str] = set()
         for row in self._table.rows:
@@ -174,15 +180,15 @@ class _TableReader:
         derived = (name for name, one in self._columns.items() if one.derived_from in fields) if fields else ()
         return fields.union(name for name in derived if name not in self._mapped)
 
-    def _ask_about_dates(self, row: SheetRow, entry: ListEntry) -> None:
+    def _ask_about_dates(self, row: SheetRow, entry: SpreadsheetEntry) -> None:
         for number, dates in self._dates.items():
             if dates.question and number in row.cells and dates.depends_on_order(row.cells[number]):
-                self._builder.ask_about_list(dates.question, entry)
+                self._builder.ask_about_layout(dates.question, entry)
                 if not dates.question.answer:
                     error = CellError(self._locate(number, row), "cell_fault.day_order", {"given": dates.question.text})
                     entry.faults.append(error)
 
-    def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[ListEntry]) -> None:
+    def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[SpreadsheetEntry]) -> None:
         if not (self._format.list_implied_texts and all(entry.values for entry in entries)):
             return
         used = {*row.left_out}
@@ -204,7 +210,7 @@ class _TableReader:
         )
         return "" if is_handled else remark
 
-    def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], ListEntry]:
+    def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], SpreadsheetEntry]:
         """Return the texts of a row's visible cells, and an entry without values."""
         table, cells, faults = self._table, {}, []
         places = {name: self._locate(number, row) for number, name in reversed(list(table.columns.items()))}
@@ -220,7 +226,7 @@ class _TableReader:
         first = places.get(self._name) or self._locate(min(row.cells), row)
         unread = tuple(text for c, text in cells.items() if c not in table.columns and c not in self._numbering)
         origin = table.mapping.table, row.number
-        return cells, ListEntry(
+        return cells, SpreadsheetEntry(
             {}, dict.fromkeys(self._lacking, first) | places, faults, self._lacking, origin, unread=unread
         )
 
@@ -258,7 +264,7 @@ class _TableReader:
         return texts
 
     def _split_row(
-        self, row: SheetRow, cells: Mapping[int, str], texts: Mapping[str, str], empty_entry: ListEntry
+        self, row: SheetRow, cells: Mapping[int, str], texts: Mapping[str, str], empty_entry: SpreadsheetEntry
     ) -> list[RowPart]:
         """Divide a row into the parts of its entries; return none if it turns out to be skipped."""
         if self._splitter and (parts := self._splitter.split_row(row, cells)):
@@ -269,8 +275,8 @@ class _TableReader:
         return [RowPart({})] if self._table.should_import_row(row) else []
 
     def _build_entries(
-        self, row: SheetRow, texts: dict[str, str], parts: Iterable[RowPart], empty_entry: ListEntry
-    ) -> Iterator[ListEntry]:
+        self, row: SheetRow, texts: dict[str, str], parts: Iterable[RowPart], empty_entry: SpreadsheetEntry
+    ) -> Iterator[SpreadsheetEntry]:
         for part in parts:
             places = {name: self._locate(column, row) for name, column in part.columns.items()}
             placed = replace(
@@ -288,15 +294,15 @@ class _TableReader:
 class _EntryBuilder:
     """Converts the texts of entries to values, and collects those that were guessed or not understood."""
 
-    def __init__(self, list_format: ListFormat, mapping: ListMapping, saved: SavedMapping) -> None:
-        self._format, self._mapping, self._saved = list_format, mapping, saved
-        self._columns = {column.id: column for column in list_format.columns}
-        self._name = list_format.name_column.id
+    def __init__(self, spreadsheet_format: SpreadsheetFormat, mapping: SpreadsheetMapping, saved: SavedMapping) -> None:
+        self._format, self._mapping, self._saved = spreadsheet_format, mapping, saved
+        self._columns = {column.id: column for column in spreadsheet_format.columns}
+        self._name = spreadsheet_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
-        self.headings = {column.id: self._build_heading_matcher(column) for column in list_format.columns}
-        self.headings |= {name: Heading(name, (), clues=clues) for name, clues in list_format.labels.items()}
+        self.headings = {column.id: self._build_heading_matcher(column) for column in spreadsheet_format.columns}
+        self.headings |= {name: Heading(name, (), clues=clues) for name, clues in spreadsheet_format.labels.items()}
         self.questions: dict[tuple[str, str], Question] = {}
-        self.dropped: list[ListEntry] = []
+        self.dropped: list[SpreadsheetEntry] = []
 
     def _build_heading_matcher(self, column: Column) -> Heading:
         def is_choice(text: str) -> bool:
@@ -342,7 +348,9 @@ class _EntryBuilder:
         refined = dict(texts)
         return refined, set(self._format.refine(refined, self._find_code) or ()) if self._format.refine else set()
 
-    def build_entry_per_name(self, texts: dict[str, str], guessed: set[str], entry: ListEntry) -> Iterator[ListEntry]:
+    def build_entry_per_name(
+        self, texts: dict[str, str], guessed: set[str], entry: SpreadsheetEntry
+    ) -> Iterator[SpreadsheetEntry]:
         """Build the entries for the name in the spreadsheet, or for each name that the user typed instead."""
         original, (refined, also_guessed) = " ".join(texts[self._name].split()), self._apply_cross_field_rules(texts)
         name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
@@ -386,28 +394,28 @@ class _EntryBuilder:
         name = own[self._name] if rest and rest.casefold() not in own[self._name].casefold() else strip_honorific(typed)
         alone, _ = refine(name)
         kept, guessed = refine(", ".join(filter(None, (honorific + name, beside))))
-        said = {one: text for one, text in own.items() if text != alone.get(one)}
-        return kept | said | {self._name: name}, guessed - said.keys()
+        retyped = {one: text for one, text in own.items() if text != alone.get(one)}
+        return kept | retyped | {self._name: name}, guessed - retyped.keys()
 
-    def ask_about_list(self, question: Question, entry: ListEntry) -> bool:
-        """Add one of the `LIST_QUESTIONS` to an entry; return False if its answer leaves the entry out."""
+    def ask_about_layout(self, question: Question, entry: SpreadsheetEntry) -> bool:
+        """Add one of the `LAYOUT_QUESTIONS` to an entry; return False if its answer leaves the entry out."""
         entry.questions.append(self._count_row(question))
         if question.answer == IGNORED:
             self.dropped.append(entry)
         return question.answer != IGNORED
 
-    def ask_about_missing_name(self, heading: str, entry: ListEntry) -> bool:
+    def ask_about_missing_name(self, heading: str, entry: SpreadsheetEntry) -> bool:
         """Guess that a row without a name belongs to the name above; return False if the user leaves it out."""
         answer = self._mapping.answers.get(NO_NAME, {}).get(heading, "")
-        return self.ask_about_list(Question.about_list(NO_NAME, heading, answer, guess=TAKE), entry)
+        return self.ask_about_layout(Question.about_layout(NO_NAME, heading, answer, guess=TAKE), entry)
 
-    def ask_about_doubts(self, doubts: Iterable[str], entry: ListEntry) -> bool:
+    def ask_about_doubts(self, doubts: Iterable[str], entry: SpreadsheetEntry) -> bool:
         """Ask about each text that puts an entry in doubt; return False if an answer leaves the entry out."""
         answers = self._mapping.answers.get(REMARK, {})
         texts = dict.fromkeys(" ".join(normalize_typed_text(text).split()) for text in doubts)
-        questions = [Question.about_list(REMARK, text, answers.get(text, "")) for text in texts]
+        questions = [Question.about_layout(REMARK, text, answers.get(text, "")) for text in texts]
         for question in sorted(questions, key=lambda one: one.answer != IGNORED):
-            if not self.ask_about_list(question, entry):
+            if not self.ask_about_layout(question, entry):
                 return False
             if not question.answer:
                 entry.faults.append(entry.build_cell_error(self._name, self._format.doubt_error, given=question.text))
@@ -419,8 +427,12 @@ class _EntryBuilder:
         return known
 
     def _build_entries(
-        self, cells: Mapping[str, str], texts: Mapping[str, str], guessed: Collection[str], empty_entry: ListEntry
-    ) -> Iterator[ListEntry]:
+        self,
+        cells: Mapping[str, str],
+        texts: Mapping[str, str],
+        guessed: Collection[str],
+        empty_entry: SpreadsheetEntry,
+    ) -> Iterator[SpreadsheetEntry]:
         """Build the entries for the refined ``texts``; there are none if the user leaves out a value that they need."""
         found = {name: self._look_up(name, text, bool(text) and name in guessed) for name, text in texts.items()}
         questions = [one for one in found.values() if isinstance(one, Question)]

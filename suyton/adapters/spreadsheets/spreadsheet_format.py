@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import Protocol, Self
 
 from suyton.adapters.spreadsheets.headings import Clues, list_column_keys
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
 from suyton.domain.names import fold_for_search
@@ -16,7 +16,7 @@ from suyton.domain.text.short_forms import canonicalize_award_name, index_name_v
 
 REMARK, NO_NAME, DAY_ORDER = "remark", "no_name", "day_order"
 TAKE, DAY_FIRST, MONTH_FIRST, EACH_DATE = "take", "day_first", "month_first", "each_date"
-LIST_QUESTIONS = {
+LAYOUT_QUESTIONS = {
     REMARK: (TAKE, IGNORED),  # a remark, heading or title puts an entry in doubt
     NO_NAME: (TAKE, IGNORED),  # a row without a name may belong to the name above it
     DAY_ORDER: (DAY_FIRST, MONTH_FIRST, EACH_DATE),
@@ -142,7 +142,7 @@ class RowSplitter(Protocol):
 
 
 @dataclass(frozen=True)
-class ListFormat:
+class SpreadsheetFormat:
     """The columns of one kind of spreadsheet, and the rules that involve several of them."""
 
     columns: Sequence[Column]
@@ -196,12 +196,12 @@ class Question:
     label: str = ""
     """What is asked, if `field` is no column."""
     facts: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    """What the labels of the answers need, if it is one of the `LIST_QUESTIONS`."""
+    """What the labels of the answers need, if it is one of the `LAYOUT_QUESTIONS`."""
 
     @classmethod
-    def about_list(cls, field_id: str, text: str, answer: str, guess: str = "", **facts: str) -> Self:
-        """Build one of the `LIST_QUESTIONS`. An answer that it does not offer leaves it open."""
-        return cls(field_id, text, guess, answer if answer in LIST_QUESTIONS[field_id] else "", facts=facts)
+    def about_layout(cls, field_id: str, text: str, answer: str, guess: str = "", **facts: str) -> Self:
+        """Build one of the `LAYOUT_QUESTIONS`. An answer that it does not offer leaves it open."""
+        return cls(field_id, text, guess, answer if answer in LAYOUT_QUESTIONS[field_id] else "", facts=facts)
 
     @property
     def value(self) -> str:
@@ -209,7 +209,7 @@ class Question:
 
 
 @dataclass(slots=True)
-class ListEntry:
+class SpreadsheetEntry:
     """A parsed row: its values by column id, with choices converted to their codes.
 
     A value that was not understood is empty, and has a question and an error.
@@ -243,15 +243,15 @@ class ListEntry:
 
 
 @dataclass(frozen=True)
-class FilledList:
+class ParsedSpreadsheet:
     """A parsed spreadsheet list: its entries, their tables, and the texts that the user must confirm."""
 
-    list_format: ListFormat
-    mapping: ListMapping
-    rows: tuple[ListEntry, ...] = ()
+    spreadsheet_format: SpreadsheetFormat
+    mapping: SpreadsheetMapping
+    rows: tuple[SpreadsheetEntry, ...] = ()
     tables: tuple[Table, ...] = ()
     questions: tuple[Question, ...] = ()
-    dropped: tuple[ListEntry, ...] = ()
+    dropped: tuple[SpreadsheetEntry, ...] = ()
     """The entries that an answer leaves out."""
 
     def collect_reusable_corrections(self) -> SavedMapping:
@@ -262,7 +262,9 @@ class FilledList:
             for column, key in list_column_keys(table.header.texts).items()
             if table.should_be_imported and table.columns.get(column) != table.guessed_columns.get(column)
         }
-        remembered = {column.id for column in self.list_format.columns if column.choices and column.is_remembered}
+        remembered = {
+            column.id for column in self.spreadsheet_format.columns if column.choices and column.is_remembered
+        }
         answers: dict[str, dict[str, str]] = {}
         for question in self.questions:
             if question.field in remembered and question.text and not question.is_name and question.answer:

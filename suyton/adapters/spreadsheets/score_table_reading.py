@@ -56,7 +56,7 @@ class TypedCriterion:
 
 
 @dataclass(frozen=True)
-class CriteriaList:
+class TypedScoreTable:
     """The criteria of a table, and the rows, columns and points that were left out."""
 
     rows: tuple[TypedCriterion, ...] = ()
@@ -77,12 +77,12 @@ HEADINGS = (
 )
 
 
-def read_criteria(content: BinaryIO) -> CriteriaList:
+def read_criteria(content: BinaryIO) -> TypedScoreTable:
     """Parse the criteria in a spreadsheet file. Raises FileUnusable."""
     return _read_criteria_from_worksheets(read_worksheets(content))
 
 
-def parse_pasted_criteria(text: str) -> CriteriaList:
+def parse_pasted_criteria(text: str) -> TypedScoreTable:
     """Parse cells pasted from a spreadsheet, or separated by ``|``. Raises FileUnusable.
 
     Without headings, two columns are name and maximum; three are code, name and maximum; and more
@@ -98,7 +98,7 @@ def parse_pasted_criteria(text: str) -> CriteriaList:
     ]
     width = max((column for row in rows for column in row if row[column].strip()), default=0)
     if not width:
-        return CriteriaList()
+        return TypedScoreTable()
     try:
         return _read_criteria_from_worksheets(_build_worksheet_from_rows(rows))
     except FileUnusable:
@@ -154,7 +154,7 @@ class _Line:
         return SkippedRow(self.place, f"{self.typed.name} {sign}{self.typed.maximum}".strip(), why)
 
 
-def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaList:
+def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScoreTable:
     tables = find_tables(pages, HEADINGS)
     read = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
     if not read:
@@ -173,19 +173,19 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaLi
     found += (skipped for table in tables for skipped in _list_skipped_rows_and_columns(table))
     rows = tuple(item for item in found if isinstance(item, TypedCriterion))
     passed = tuple(item for item in found if isinstance(item, SkippedRow))
-    return CriteriaList(rows, passed, _find_bonus_maximum(lines, rows))
+    return TypedScoreTable(rows, passed, _find_bonus_maximum(lines, rows))
 
 
 def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) -> Decimal:
     """Return the points of the part that lists the bonuses, or else the sum of all bonuses."""
     bonuses = (row for row in rows if CriterionKind.BONUS in list_announced_kinds(row.kind, is_part=True))
-    total = sum((parse_points(row.maximum) or 0 for row in bonuses), Decimal(0))
+    total = sum((parse_points(row.maximum) or Decimal(0) for row in bonuses), Decimal(0))
     limit = sum(
         line.points or read_points_in_name(line.typed.name)
         for line, _ in _group_rows_under_top_level(lines)
         if list_announced_kinds(line.typed.name, is_part=True) == [CriterionKind.BONUS]
     )
-    return min(total, Decimal(limit or total))
+    return min(total, Decimal(limit)) if limit else total
 
 
 def _has_needed_columns(table: Table) -> bool:
