@@ -15,7 +15,6 @@ compares their counts and CPU time. ``python -m bench --help`` lists the options
 ``python -m bench ballots`` compares casting and counting with bare commits and workflow updates.
 
 ``python -m bench papers`` measures rendering a decision by its number of recipients, and each step
-from bench.december import healing
 from rendering to storage.
 
 ``python -m bench signing`` measures signing and issuing many decisions, singly and in a batch.
