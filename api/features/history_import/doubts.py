@@ -11,13 +11,16 @@ from suyton.adapters.spreadsheets.row_kinds import Labels
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.grants import GrantReader, has_reservation
 from suyton.domain.features.history_import.phrases import says_revoked
-from suyton.domain.text.phrases import find_all, match_start
+from suyton.domain.text.phrases import match_start
 
 _OUTCOME = (
-    "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|(đã |được |không |chưa |có )*"
+    "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|xét|thẩm định|(đã |được |không |chưa |có )*"
     "((phê )?duyệt|công nhận|đạt|quyết định|q[đd]|khen|tặng)"
 )
 """Begins the heading of a column that says what became of each row."""
+_REMARK = "ghi chú|chú thích|lưu ý|nhận xét|diễn giải|note|lý do(?! (khen|tặng|được))"
+_MOST_REMARKS_ASKED = 20
+"""A column with more remarks that are not understood is one question."""
 _LONGEST_OUTCOME = 8
 """A cell with more words describes an achievement."""
 
@@ -31,6 +34,7 @@ class GrantDoubts:
         unread = table.header.texts.keys() - table.columns.keys() - set(table.hidden_columns)
         self._outcomes = {c: self._says_granted(c) for c in unread if self._has_heading(c, _OUTCOME)}
         """Whether each column of outcomes says of any row that it was granted."""
+        self._remarks = {c: self._count_unknown_remarks(c) for c in self._list_remark_columns()}
         self._shared = [] if table.header.is_template else list(self._list_table_doubts())[:1]
 
     def _get_heading(self, column: int) -> str:
@@ -42,6 +46,19 @@ class GrantDoubts:
     def _says_granted(self, column: int) -> bool:
         texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
         return any(not self._find_outcome_doubt(column, text) for text in texts if _is_short(text))
+
+    def _list_remark_columns(self) -> set[int]:
+        table = self._table
+        filled = {column for row in table.rows if not row.reason for column in row.cells}
+        unread = filled - table.columns.keys() - self._outcomes.keys()
+        return {c for c in unread if c not in table.header.texts or self._has_heading(c, f".*\\b({_REMARK})")}
+
+    def _count_unknown_remarks(self, column: int) -> int:
+        texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
+        return sum(map(self._is_unknown_remark, texts))
+
+    def _is_unknown_remark(self, text: str) -> bool:
+        return len(text) > 1 and not self._grants.is_grant(text)
 
     def _list_table_doubts(self) -> Iterator[str]:
         """Yield what the sheet's name, the heading of the names and the notes below the table put in doubt."""
@@ -65,9 +82,9 @@ class GrantDoubts:
             return [heading]
         return list(filter(self._grants.is_doubtful_remark, map(get_heading, detail_columns)))[:1]
 
-    def list_row_doubts(self, row: SheetRow, texts: Mapping[int, str]) -> list[str]:
-        """List the doubts about all facts of a row. A revocation is no doubt: it skips the award."""
-        remarks = filter(None, (self._find_cell_doubt(column, text) for column, text in texts.items()))
+    def list_row_doubts(self, row: SheetRow, texts: Mapping[int, str], *, has_decision: bool) -> list[str]:
+        """List the doubts that a row's labels and remarks raise. A revocation is no doubt: it skips the award."""
+        remarks = filter(None, (self._find_cell_doubt(column, text, has_decision) for column, text in texts.items()))
         empty = (f"{self._get_heading(c)}: –" for c, is_used in self._outcomes.items() if is_used and c not in texts)
         return [*self._list_label_doubts(row.labels), *(one for one in remarks if not says_revoked(one)), *empty]
 
@@ -82,14 +99,17 @@ class GrantDoubts:
         doubtful[0] += self._shared
         return [max(texts, key=has_reservation) for texts in doubtful if texts]
 
-    def _find_cell_doubt(self, column: int, text: str) -> str:
+    def _find_cell_doubt(self, column: int, text: str, has_decision: bool) -> str:
+        """Judge an unread cell. Unless a decision's number shows the grant, a remark must be understood whole."""
         if column in self._outcomes and _is_short(text):
             return self._find_outcome_doubt(column, text)
-        heading = self._get_heading(column)
-        is_remark = column not in self._table.columns and (
-            not heading or find_all("ghi chú", normalize_heading_text(heading))
-        )
-        return text if is_remark and self._grants.is_doubtful_remark(text) else ""
+        if column not in self._remarks:
+            return text if column not in self._table.columns and _is_short(text) and has_reservation(text) else ""
+        if self._grants.is_doubtful_remark(text):
+            return text
+        if has_decision or not self._is_unknown_remark(text):
+            return ""
+        return text if self._remarks[column] <= _MOST_REMARKS_ASKED else f"{self._get_heading(column)}: …"
 
     def _find_outcome_doubt(self, column: int, text: str) -> str:
         heading = self._get_heading(column)

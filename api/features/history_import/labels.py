@@ -37,7 +37,9 @@ def read_year_label(label: str) -> str:
         or find_all("sinh năm|sn", words)
     ):
         return ""
-    is_title = find_all("danh sách|ds|tổng hợp|khen thưởng|thi đua|xếp loại|sáng kiến", words) or find_award_name(rest)
+    is_title = find_all(
+        "danh sách|ds|tổng hợp|khen thưởng|thi đua|xếp loại|sáng kiến|có thành tích", words
+    ) or find_award_name(rest)
     if not (is_title or re.fullmatch(r"\W*(\w{1,5}\W*)?", trim(rest))):
         return ""
     # A title with several years does not say which of them is a row's.

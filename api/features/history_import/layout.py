@@ -8,7 +8,17 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import chain
 
 from api.features.history_import.doubts import GrantDoubts
-from api.features.history_import.labels import AWARD, DECISION, DETAILS, FACTS, INITIATIVE, NAME, YEAR, read_headings
+from api.features.history_import.labels import (
+    AWARD,
+    DECISION,
+    DETAILS,
+    FACTS,
+    INITIATIVE,
+    NAME,
+    NUMBER,
+    YEAR,
+    read_headings,
+)
 from api.features.history_import.row_facts import RowFacts, Slot
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
@@ -68,8 +78,8 @@ class HistoryLayout:
         if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
             parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
-        doubts = self._doubts.list_row_doubts(row, texts) if parts else []
         for part in parts:
+            doubts = self._doubts.list_row_doubts(row, texts, has_decision=bool(part.texts[NUMBER]))
             part.doubts = [*doubts, *part.doubts]
             if is_continued and self._year_above and not part.texts[YEAR]:
                 part.texts[YEAR] = self._year_above

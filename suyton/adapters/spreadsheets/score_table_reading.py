@@ -219,7 +219,7 @@ def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
         for row in reversed(table.rows)
         if _is_criterion_row(row)
         for column, cell in row.cells.items()
-        if column not in read
+        if column not in {*read, _find_points_in_other_column(table, row)[0]}
     }
     for column, cell in sorted(unread.items()):
         yield SkippedRow(cell.place, " ".join(table.header.texts.get(column, [cell.text])), "column")
@@ -248,6 +248,8 @@ def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int])
         typed = replace(typed, code=both[1], name=both[2])
     code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
     code = code if "group" in columns else code.strip(".)-+*– ")
+    column, kind_of_column = _find_points_in_other_column(table, row)
+    typed = replace(typed, maximum=row.cells[column].text.strip()) if column else typed
     signed = read_signed_points(typed.maximum)
     points, signed_kind = signed or (Decimal(0), "")
     maximum = f"{points.normalize():f}".replace(".", ",") if signed else typed.maximum
@@ -257,10 +259,20 @@ def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int])
         cells.keys(),
         next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
         points,
-        signed_kind,
+        signed_kind or kind_of_column,
         cells["maximum"].place if has_merged_points else place,
         typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
     )
+
+
+def _find_points_in_other_column(table: Table, row: SheetRow) -> tuple[int, str]:
+    """Return the column, such as “Điểm trừ”, that has the points of a row without a maximum, and its kind."""
+    if _map_fields_to_first_column(table)["maximum"] not in row.cells:
+        for column in sorted(row.cells.keys() - table.columns.keys()):
+            kinds = list_announced_kinds(" ".join(table.header.texts.get(column, ())), is_part=True)
+            if len(kinds) == 1:
+                return column, kinds[0]
+    return 0, ""
 
 
 def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], list[SkippedRow]]:

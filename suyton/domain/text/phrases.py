@@ -105,6 +105,8 @@ def trim(text: str) -> str:
     text = " ".join(re.sub(r"\([\s,;]*\)", " ", text).split()).strip(' -–—+•*;,.:"“”')
     if text.count("“") == text.count("”") + 1:
         text += "”"
+    if text.count('"') == 1 and ' "' in text:
+        text += '"'
     if text.count("(") != text.count(")") or re.fullmatch(r"\([^()]*\)", text):
         return trim(re.sub(r"[()]", " ", text))
     return text

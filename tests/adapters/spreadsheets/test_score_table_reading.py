@@ -243,3 +243,10 @@ def test_alternative_grades_do_not_add_up(better, worse, points, maximum):
 def test_sub_rows_that_may_be_grades_are_pointed_out():
     table = read(HEADINGS, [1, "Đoàn thể", 30], ["-", "Công đoàn vững mạnh", 20], ["-", "Đoàn thanh niên", 10])
     assert (len(table.rows), list_skipped(table)) == (2, [("divided", "Đoàn thể 30")])
+
+
+def test_points_in_a_column_of_bonuses_or_deductions_have_that_kind():
+    rows = [1, "Nhiệm vụ", 100], [2, "Mô hình mới", None, 5], [3, "Báo cáo trễ", None, None, 2]
+    table = read([*HEADINGS, "Điểm thưởng", "Điểm trừ"], *rows)
+    assert [(row.maximum, row.kind) for row in table.rows] == [("100", "points"), ("5", "bonus"), ("2", "deduction")]
+    assert table.passed == ()

@@ -15,7 +15,7 @@ from suyton.domain.text.phrases import CACHED_TEXTS, find_all, match_start, matc
 
 _GRANTS = (
     "đã|được|đạt|(trao |phong |truy |cấp )?tặng|trao|thưởng|khen|(công |ghi )?nhận|(phê )?duyệt|đồng ý|hoàn thành"
-    "|chính thức|thực tế|ký|ban hành|có hiệu lực"
+    "|cấp phát|chi(?= (trả|tiền))( trả)?|chính thức|thực tế|ký|ban hành|có hiệu lực"
 )
 _AWARDS = (
     f"{ANY_AWARD}|cờ|danh hiệu|hình thức|thi đua|kết quả|thành tích|mức( độ)?|loại( hình)?|hạng( (nhất|nhì|ba))?|nhất|cao"
@@ -37,7 +37,7 @@ _PERIODS = (
 )
 _RECIPIENTS = (
     r"cá nhân|tập thể|hộ( gia đình)?|cán bộ|công chức|viên chức|lao động|người|cb\w*|cc(vc)?|vc|nl[đd]|giáo viên"
-    "|nhân viên|lãnh đạo|quản lý|đơn vị|cơ quan|doanh nghiệp|tác giả|ông|bà|nghỉ hưu|(đang |chuyển )?công tác"
+    "|nhân viên|lãnh đạo|quản lý|đơn vị|cơ quan|doanh nghiệp|tác giả|ông|bà|nghỉ hưu|nữ|dân tộc|hợp đồng|(không )?chuyên trách|kiêm nhiệm|(đang |chuyển )?công tác"
 )
 _AWARDING_BODIES = (
     "cấp( trên)?|(phó )?chủ tịch|giám đốc|thủ trưởng|thủ tướng|chính phủ|ủy ban nhân dân|tỉnh|thành phố|toàn( quốc)?"
@@ -64,7 +64,7 @@ _RESERVATION = (
     "|(?<!công )(?<!chương )(?<!quá )trình (khen|tặng|cấp|lên|duyệt|tỉnh|ủy ban|thủ tướng)"
     "|(đang|đã|mới|sẽ|còn|chờ|đợi) (trình|xin|xét|xem|chờ|đợi|thẩm định|lấy ý|gửi|nộp|(làm|hoàn thiện) (hồ sơ|thủ tục))"
     "|(chờ|đợi) (duyệt|phê|quyết|q[đd]|ký|kết quả|cấp trên)|chưa(?! rõ)|sẽ|xem xét|từ chối|tạm (hoãn|dừng)|bảo lưu"
-    "|không (đạt|được|đủ|xét|công nhận|khen|tặng|duyệt|đồng ý|thông qua|chấp|nhất trí)|bị (loại|trả|bác)"
+    "|(không|ko|k) (đạt|được|đủ|xét|công nhận|khen|tặng|duyệt|đồng ý|thông qua|chấp|nhất trí)|bị (loại|trả|bác)"
     "|trả (lại|về|hồ sơ)|(đủ|thiếu) (điều kiện|tiêu chuẩn|hồ sơ|phiếu)"
 )
 _ABOUT_AWARDS = f"{ANY_AWARD}|khen|danh hiệu|hồ sơ|xét|duyệt|phiếu|hội đồng|quyết định|q[đd]"

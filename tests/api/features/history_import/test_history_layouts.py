@@ -274,13 +274,14 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
         Vi Văn Thắng|2021||Giấy khen
         Triệu Thị Mến|2021||Giấy khen|Thu hồi đất đúng hạn""")
     book.active["D7"].font = Font(strike=True)
-    checked = check_list(sqlite_database, book)
+    answers = {"remark": {"Thu hồi đất đúng hạn": "take"}}
+    checked = check_list(sqlite_database, book, answers)
     assert list_awards(checked) == ["Mến GK 2021"]
     rows = checked.preview.tables[0].rows[1:]
     assert [row.reason for row in rows] == ["revoked", "revoked", "no_award", "", "no_award", "revoked", ""]
     assert rows[3].left_out == ["Nghỉ thai sản"]
     assert "Ghi chú" in checked.preview.warnings[0]
-    ticked = check_list(sqlite_database, book, tables=(TableMapping(rows={3: True}),))
+    ticked = check_list(sqlite_database, book, answers, tables=(TableMapping(rows={3: True}),))
     assert list_awards(ticked) == ["Khải BK 2021", "Mến GK 2021"]
     assert ticked.preview.tables[0].rows[2].reason == "revoked"  # or else the page's next request drops the tick
 

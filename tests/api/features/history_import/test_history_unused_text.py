@@ -173,3 +173,4 @@ def test_a_decision_that_revokes_or_corrects_an_award_is_no_second_award(sqlite_
 
 def test_an_unknown_title_keeps_both_quotation_marks():
     assert trim("Danh hiệu “Nghệ nhân Sơn Hà”") == "Danh hiệu “Nghệ nhân Sơn Hà”"
+    assert trim('Danh hiệu "Nghệ nhân Sơn Hà"') == 'Danh hiệu "Nghệ nhân Sơn Hà"'

@@ -98,6 +98,9 @@ def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
         ("Danh hiệu|Số QĐ", "LĐTT|45/TTr-SYT", ("remark", "45/TTr-SYT")),
         ("Danh hiệu|Ghi chú", "LĐTT|Dự kiến", ("remark", "Dự kiến")),
         ("Danh hiệu|Ghi chú", "LĐTT|Hồ sơ nằm ở Sở", ("remark", "Hồ sơ nằm ở Sở")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Vượt tỷ lệ", ("remark", "Vượt tỷ lệ")),
+        ("Danh hiệu|Lý do", "LĐTT|Thiếu sáng kiến", ("remark", "Thiếu sáng kiến")),
+        ("Danh hiệu|Vòng hai", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
         ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
         ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),
         ("Danh hiệu|Không đạt", "LĐTT|x", ("remark", "Không đạt: x")),
@@ -105,6 +108,22 @@ def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
 )
 def test_any_cell_of_a_row_can_put_its_award_in_doubt(sqlite_database, headings, cells, asked):
     assert asked in list_open_questions(check_list(sqlite_database, f"Họ tên|Năm|{headings}\nLê Văn An|2021|{cells}"))
+
+
+def test_a_remark_beside_a_decisions_number_need_not_be_understood(sqlite_database):
+    text = "Họ tên|Năm|Danh hiệu|Số QĐ|Ghi chú\nLê Văn An|2021|LĐTT|1/QĐ-SYT|Ở xa\nLê Văn Ba|2021|LĐTT||Để năm sau"
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "Để năm sau")]
+
+
+def test_a_column_of_many_different_remarks_is_one_question(sqlite_database):
+    rows = (f"Lê Văn An|{year}|LĐTT|Cặp {year}" for year in range(1995, 2020))
+    checked = check_list(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
+    assert list_open_questions(checked) == [("remark", "Ghi chú: …")]
+
+
+def test_the_achievement_under_a_title_gives_the_year(sqlite_database):
+    titles = "DANH SÁCH TẶNG GIẤY KHEN\nĐã có thành tích xuất sắc trong thực hiện nhiệm vụ năm 2023"
+    assert list_awards(check_list(sqlite_database, f"{titles}\nSTT|Họ tên\n1|Lê Văn An")) == ["An GK 2023"]
 
 
 def test_an_empty_outcome_is_asked_about_if_another_row_has_passed(sqlite_database):
