@@ -1,4 +1,4 @@
-"""Activities by which a case reads its stored messages, and refuses one. Recording an act takes its message."""
+"""Activities with which a workflow lists its stored messages or refuses one. Recording an act consumes its message."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -22,7 +22,7 @@ class MessageActivities:
 
     @activity_with_final_refusals
     def list_messages(self, chain: str) -> tuple[Message, ...]:
-        """List the oldest messages that a case has yet to take, in order, and drop those that it has recorded."""
+        """List a case's oldest unprocessed messages in order, and drop those whose act is already recorded."""
         return tuple(self._messages.list_inbox(chain))
 
     @activity_with_final_refusals

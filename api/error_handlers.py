@@ -79,7 +79,7 @@ def install_exception_handlers(app: FastAPI) -> None:
 
 
 class _GuardMiddleware:
-    """Refuses a NUL in the URL, which PostgreSQL cannot look up, and sorts out what libraries raise."""
+    """Rejects a NUL in the URL, which PostgreSQL cannot look up, and handles exceptions that libraries raise."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
@@ -109,7 +109,7 @@ def _find_null_character(scope: Scope) -> Exception | None:
 
 
 async def _answer_error(request: Request, error: Exception) -> Response:
-    """Answer an error, or the failure of a lookup for its answer, which might reveal a hidden case without it.
+    """Build the response to an error. If a lookup for it fails, report that failure, so as to reveal no hidden case.
 
     Never raises: Starlette would call the handlers again, and they would wait for a body that is already read.
     """
@@ -300,7 +300,7 @@ def _pick_api_hint(request: Request, code: str, facts: Facts) -> tuple[str, Fact
 
 
 def _split_list_facts(facts: Facts) -> dict[str, list[Any]]:
-    """Return the facts that are lists of codes, or JSON arrays, as lists."""
+    """Parse the error's values that are comma-separated codes or JSON arrays into lists."""
     codes = {name: text.split(", ") if text else [] for name, text in facts.items() if name in LIST_FACTS}
     return codes | {name: json.loads(text) for name, text in facts.items() if name in JSON_LIST_FACTS}
 

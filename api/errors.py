@@ -39,6 +39,8 @@ class IdempotencyKeyMissing(ApiFault):
 
 
 class RequestRefused(ApiFault):
+    """The HTTP request is malformed, for example a form that cannot be parsed."""
+
     code, status = "request_refused", 400
 
 
@@ -61,6 +63,8 @@ class TokenReadsOnly(ApiFault):
 
 
 class TokenNarrow(ApiFault):
+    """The API token is restricted to another part of the API."""
+
     code, status = "token_narrow", 403
 
 
@@ -85,6 +89,8 @@ class RequestTooSlow(ApiFault):
 
 
 class LogUnsigned(ApiFault):
+    """A case file or archive package cannot be built, because the transparency log has no key or no proofs yet."""
+
     code, status = "log_unsigned", 409
 
 

@@ -37,7 +37,7 @@ def _copy_owner_and_mode(source: Path, target: Path) -> None:
 
 
 def describe_unreadable_key(file: Path, error: OSError, command: str) -> str:
-    """Say how to get the key back. A new one, made by ``suyton COMMAND``, reads nothing that the old one wrote."""
+    """Build the error message for an unreadable key file, with advice to restore it rather than create a new key."""
     if isinstance(error, PermissionError):
         advice = f"Keep it, and give it to the service's user: chown suyton {file}"
     else:

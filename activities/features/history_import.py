@@ -9,14 +9,14 @@ from suyton.ports import DocumentStore, HistoryImports
 
 @dataclass(frozen=True)
 class HistoryBatch:
-    """Names a batch. Its rows stay in the document store, so that no personal data enters a history."""
+    """Identifies one batch of an import. Its rows stay in the document store, to keep personal data out of Temporal."""
 
     import_id: str
     number: int = 0
 
 
 class HistoryImportActivities:
-    """Each activity is one transaction, and returns the number of the batch that is due, or None at the end.
+    """Each activity is one transaction, and returns the number of the next batch, or None after the last.
 
     Every error is retried: a missing batch file can be restored, and an import that is stuck can be undone.
     """

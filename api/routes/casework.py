@@ -1,4 +1,4 @@
-"""Routes for the standing body's work on a dossier: which officer has it, and what to compare it with."""
+"""Routes for the standing body's work on a dossier: which officer handles it, and which dossiers it may copy."""
 
 from fastapi import APIRouter
 
@@ -54,7 +54,7 @@ def get_officer(
 def list_officer_history(
     nomination_id: str, visibility: CallerVisibility, queries: CaseQueriesDep, page: OptionalPage
 ) -> Listed[SealedEntry]:
-    """List the audit entries in order. They form their own chain, and leave the nomination's revision as it is."""
+    """List the changes of officer in order. They form their own chain, so the nomination's revision is unchanged."""
     case = _get_case_for_central_office(queries, visibility, nomination_id)
     return cut_page(queries.list_chain_entries(build_casework_chain(case.id), visibility), page)
 

@@ -143,7 +143,7 @@ class SummaryBuilder:
             )
 
     def _outline_hidden_tasks(self) -> Iterator[AwaitedAction]:
-        """Name the body that has the case while only the central offices may see its pending votes or signatures."""
+        """Yield an awaited action that names only the body, for readers who may not see pending votes or signatures."""
         case = self._case
         if case.stage in _OUTLINES and not self._visibility.can_read_whole_province(case.province_id):
             (action, body), province = _OUTLINES[case.stage], self._names.provinces_by_id[case.province_id]

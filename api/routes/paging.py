@@ -48,7 +48,7 @@ RequestedPage = Annotated[PageParams, Depends()]
 
 @dataclass(frozen=True)
 class OptionalPageParams:
-    """For a list that was released without paging, and so comes whole even to a caller that sends ``limit``."""
+    """Paging for a list that was first released without it: the whole list is returned unless ``page_size`` is sent."""
 
     cursor: str
     page_size: int
@@ -66,7 +66,7 @@ OptionalPage = Annotated[OptionalPageParams, Depends(_get_optional_page)]
 
 
 def cut_page(items: Iterable[T], page: OptionalPageParams) -> Listed[T]:
-    """Cut a page from a whole list; raise CursorInvalid if the item that the cursor names has left it."""
+    """Return one page of an in-memory list; raise CursorInvalid if the cursor's item is no longer in the list."""
     whole = list(items)
     start = _find_position(whole, page.cursor) if page.cursor else 0
     end = start + (page.page_size or len(whole))

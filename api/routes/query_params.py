@@ -50,7 +50,7 @@ def get_caller_province_id(caller: SignedIn, queries: CaseQueriesDep) -> str:
 def narrow_to_case(
     queries: CaseQueries, filters: HistoryFilter, name: str, case: str, nomination_id: str
 ) -> HistoryFilter:
-    """Narrow the audit log to a case, which the parameter `name` or `nomination_id` gives with or without its type."""
+    """Restrict an audit filter to one case, given as ``type:id`` or a bare id in the query parameter ``name``."""
     chain = case if not case or ":" in case else queries.find_chain_by_id(case)
     if nomination_id:
         own = f"nomination:{nomination_id.removeprefix('nomination:')}"

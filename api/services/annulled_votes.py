@@ -12,7 +12,7 @@ VotersT = TypeVar("VotersT", BlocRound, Sitting)
 
 
 def mark_annulled_results(queries: CaseQueries, case: VotersT) -> VotersT:
-    """Return the case for display. Only one with a count from paper costs a query."""
+    """Return the case with annulled results marked in its tally. Only a case with a paper count needs a query."""
     if case.tally is None or not case.paper_counts:
         return case
     chains = [f"nomination:{line.nomination_id}" for line in case.tally.lines]

@@ -22,7 +22,7 @@ def collect_award_labels(rulebooks: Iterable[Rulebook]) -> dict[Language, dict[s
 
 
 def refresh_award_labels(wording: Wording, database: Database, rulebooks: Rulebooks) -> None:
-    """Add what provinces have named by page or API. An award that two of them name differently keeps its common name."""
+    """Load the provinces' own award names into the translations. If two provinces disagree, keep the built-in name."""
     with _refreshing:  # or else an older reading could replace a newer one
         common = _collect_names(rulebooks.packs())
         own: _Names = {}

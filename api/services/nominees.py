@@ -1,4 +1,4 @@
-"""Finds the record that a proposal means: the same steps for a form, a request and the rows of a list."""
+"""Matches a proposal's nominee to a stored record, in the same way for forms, API requests and spreadsheet rows."""
 
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
@@ -59,7 +59,7 @@ class NomineeMatch:
 
     @property
     def candidature(self) -> Candidature:
-        """The candidature without an answer: a doubt never merges."""
+        """The candidature linked to the matching record, or as a new nominee if no match is certain."""
         return self.use_record(self.matches[0]) if self.matches and not self.is_in_doubt else self.as_new
 
     def use_record(self, record: Subject) -> Candidature:
@@ -71,7 +71,7 @@ class NomineeMatch:
         return replace(chosen, workplace=record.workplace, particulars=particulars)
 
     def apply_answer(self, subject_id: str) -> Candidature | None:
-        """Return the candidature for the id of a namesake or of the new record; None if a doubt stays unanswered."""
+        """Return the candidature for the record that the user chose; None if a choice is needed and none was made."""
         if chosen := next((record for record in self.namesakes if record.id == subject_id), None):
             return self.use_record(chosen)
         if subject_id == self.as_new.subject_id:
@@ -120,7 +120,7 @@ class NomineeFinder:
         self._candidates = self._database.subject_records.load_candidates(identities)
 
     def remember(self, candidature: Candidature) -> None:
-        """Add what a row of a list says to its record in memory, so that later rows are compared with it."""
+        """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
         typed = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
         known = self._candidates.by_id.get(candidature.subject_id) or replace(typed, id=candidature.subject_id)
         birth, number = max(known.birth, typed.birth, key=len), known.staff_number or typed.staff_number
@@ -177,7 +177,7 @@ class NomineeFinder:
         return is_name_of_unit(name, self._units.get_history(self.unit_id).all_names, self._province.name)
 
     def _place(self, nominee: TypedNominee) -> TypedNominee:
-        """Set the home unit that was given, or that name or workplace names if the award allows it."""
+        """Set the nominee's home unit: the given one or, if the award allows, one named in its name or workplace."""
         typed = nominee.candidature
         unit_id, workplace = home_unit.find_named_unit(typed, self._unit_names)
         is_itself = bool(home_unit.find_unit_that_is_nominee(typed, self._unit_names))

@@ -1,4 +1,4 @@
-"""Finds the round in which a user acts, since a parent unit has no say for another member of its own round."""
+"""Drops the roles that a parent unit inherits over a subordinate unit when both are members of the same round."""
 
 from datetime import datetime
 
@@ -11,14 +11,14 @@ from suyton.domain.round.parents import limit_actor_to_round, limit_request_to_r
 
 
 def limit_actor_to_case(queries: CaseQueries, actor: Actor, case: object, at: datetime) -> Actor:
-    """Return the actor with only the roles that count on this case."""
+    """Return the actor without the inherited roles that do not apply in this case's round."""
     if actor.has_inherited_roles and (round_ := _find_round(queries, case)):
         return limit_actor_to_round(actor, round_, at)
     return actor
 
 
 def limit_request_to_case(queries: CaseQueries, request: RequestT, case: object, at: datetime) -> RequestT:
-    """Return the request with only the roles that count on this case; raise ParentInSameRound if none is left."""
+    """Drop inherited roles that do not apply in this round; raise ParentInSameRound if the act needs one of them."""
     may_be_limited = request.actor.has_inherited_roles
     if may_be_limited and isinstance(case, BlocRound | Nomination) and (round_ := _find_round(queries, case)):
         return limit_request_to_round(request, case, round_, at)

@@ -17,14 +17,14 @@ def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[C
 
 
 def list_agenda_rules(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
-    """List the rules of one item for each award."""
+    """List the rules for each award on a sitting's agenda, taken from one nomination per award."""
     ids = _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
     cases = queries.find_nominations_by_id(ids)
     return list_case_rules(rulebooks, (cases[one] for one in ids))
 
 
 def load_sitting_rulebook(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
-    """Load the rules of a sitting's items or, if all were withdrawn, of those that it had."""
+    """Build a sitting's rulebook from its agenda items, or from its former items if all were withdrawn."""
     rules = list_agenda_rules(queries, rulebooks, sitting)
     return sharing.build_sitting_rulebook(
         rules or list_case_rules(rulebooks, map(queries.get_nomination, sitting.numbers))

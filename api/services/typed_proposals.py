@@ -51,7 +51,7 @@ def fill_candidature_from_form(database: Database, base: Candidature, fields: Ma
 
 
 def match_achievement(database: Database, candidature: Candidature) -> Candidature:
-    """Identify the achievement among the unit's deeds and the movements, and take omitted dates from it."""
+    """Match the candidature's achievement to the unit's known achievements and movements, and fill in omitted dates."""
     if not (candidature.achievement_id or candidature.achievement_name):
         return candidature
     return match_or_create_achievement_id(
@@ -60,7 +60,7 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
 
 
 def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
-    """Skip the ids of cases that were cancelled for the office's error, or are for another period of the year."""
+    """Raise the attempt number past stored cases that were cancelled for the office's error or cover another period."""
     as_released = replace(candidature, keeps_long_id=True)
     id_, long_id = candidature.nomination_id, as_released.nomination_id
     found = database.case_queries.find_nominations_by_id([id_, long_id])
@@ -71,7 +71,7 @@ def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
 
 
 def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:
-    """Check that neither the movement's name nor the year takes the proposal out of its allowances."""
+    """Check the proposal's movement and year, since a wrong one would let it avoid the allowances that apply."""
     is_for_movement = candidature.kind is CommendationKind.MOVEMENT
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
         queries, movements = database.case_queries, database.movements.list_movements()

@@ -150,7 +150,7 @@ def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
 
 
 def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nomination:
-    """Hide central offices' notes from the unit, and from other readers all that could reveal its record."""
+    """Hide central offices' notes from the unit; from other readers, all that could reveal the nominee's record."""
     if visibility.can_read_whole_province(nomination.province_id):
         return nomination
     if may_read_unit_data(visibility, nomination.unit_id):
@@ -304,14 +304,14 @@ def select_units_to_search(
 
 
 def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Actor, at: datetime) -> None:
-    """Record the reader if the file has a disciplinary measure and they are outside its unit."""
+    """Log the read if the subject's record has a disciplinary measure and the reader is outside the subject's unit."""
     if holder_ids := {one.subject_id for one in file.facts if one.kind is FactKind.DISCIPLINE}:
         for subject_id in sorted({file.subject.id, *holder_ids}):  # a linked record may hold the measure
             log_discipline_read(database.user_data, subject_id, file.subject.unit_id, actor, at)
 
 
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
-    """Record that somebody outside the subject's unit saw a disciplinary measure, even a substitute or its parent."""
+    """Log that the user saw a disciplinary measure, unless they are the subject's unit officer in their own right."""
     if not actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
         readers.log_discipline_record_read(subject_id, actor.account_id, to_local_date(at))
 

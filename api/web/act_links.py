@@ -74,7 +74,7 @@ class ActLinks:
         self._load_case: Any = cache(container.case_queries.get_case)
 
     def list_acts(self, steps: Iterable[NextStep]) -> tuple[ActLink, ...]:
-        """List the steps in order, each request once. A step that has several, one per open hold, has them all."""
+        """Build the steps' links, in order and without duplicates. A step may have several, such as one per hold."""
         acts: dict[tuple[str, str | None], ActLink] = {}
         for step in steps:
             title = self._wording.get_label(self._language, "act", step.act)
@@ -92,7 +92,7 @@ class ActLinks:
         return {"council_id": council_id, "nomination_ids": [case.id]}
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:
-        """Yield the step's URLs. A link is only a help, so one that cannot be built is left out."""
+        """Yield the step's URLs, skipping any that cannot be built, since links are optional."""
         try:
             if route := self._find_route(step):
                 names = list(route.param_convertors)

@@ -9,7 +9,7 @@ from suyton.domain.task import Task
 
 @dataclass(frozen=True)
 class Tour:
-    """A unit's way to an award through its bloc. A bloc votes once a year, so each tour has a bloc of its own."""
+    """A guided demo of one unit's nomination, up to the award. Each tour has its own bloc, as blocs vote yearly."""
 
     bloc_id: str
     unit_id: str
@@ -18,7 +18,7 @@ class Tour:
 
 
 class Colleagues(Protocol):
-    """The demonstration's other people, who act through the JSON API."""
+    """The simulated users of a demonstration, who act through the JSON API."""
 
     def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
         """Perform each task before reading the next, for one caller at a time; return why one failed, if any did."""

@@ -1,4 +1,4 @@
-"""Says what is wrong with a request's fields, briefly however much was sent."""
+"""Describes a request's invalid fields, keeping the response short even for a huge request."""
 
 import re
 from collections.abc import Collection, Iterator
@@ -71,7 +71,7 @@ def collect_field_errors(error: RequestValidationError) -> Facts:
 
 
 def list_invalid_fields(facts: Facts) -> list[str]:
-    """List the request's own fields and parameters, without the place (``body``) or any part within them."""
+    """List the top-level names of the invalid fields and parameters: ``body.dossier.0`` gives ``dossier``."""
     places = (place.split(".") for place, why in facts.items() if not why.startswith(UNPARSED_BODY_MESSAGES))
     return list(dict.fromkeys(parts[1] for parts in places if parts[1:]))
 
@@ -100,13 +100,13 @@ def get_body_type(request: Request) -> Any:
 
 
 def list_fields_for_unknown_one(request: Request, facts: Facts) -> list[str]:
-    """List the fields of the operation's body if the request has sent another one."""
+    """List the fields that the request body accepts if the caller sent an unknown field; otherwise none."""
     has_unknown = any(place.count(".") == 1 and why == UNKNOWN_FIELD_MESSAGE for place, why in facts.items())
     return [*getattr(get_body_type(request), "model_fields", ())] if has_unknown else []
 
 
 def select_own_fields(request: Request, names: Collection[str]) -> list[str]:
-    """Keep those of the fields that the request's operation has, since one refusal serves many operations."""
+    """Keep only the field names that this request's operation has, since many operations share one error class."""
     if not (names and (body := get_body_type(request))):
         return [*names]
     own = {*request.path_params, *_list_field_names(body)}

@@ -243,7 +243,7 @@ def _collect_schema_names(schemas: dict[str, Any], part: Any) -> set[str]:
 
 
 def accept_uploaded_references(schemas: dict[str, Any]) -> None:
-    """Let a generated client pass on what an upload returned. Both schema names are published, so both stay."""
+    """Accept `DocumentReference-Output` wherever `-Input` is, so that generated clients can send an upload's result."""
     for name, reference, union in list(_list_references(schemas)):
         if name == "DocumentReference-Input":
             _add_alternative(reference, union, {"$ref": f"{_SCHEMAS}DocumentReference-Output"})
@@ -282,7 +282,7 @@ def _list_all_errors(route: APIRoute, spec: dict[str, Any]) -> Iterator[Error]:
 
 
 def _add_error_responses(route: APIRoute, spec: dict[str, Any], shared: dict[str, Any]) -> None:
-    """Refer to the error responses in `shared`, where each distinct one stands once.
+    """Add a route's error responses as references to `shared`, which holds each distinct response once.
 
     An operation lists the statuses of its own errors. Those of every act or read are its ``default`` response.
     """
@@ -325,7 +325,7 @@ def _drop_generated_titles(document: dict[str, Any]) -> None:
 
 
 def _add_webhooks(document: dict[str, Any]) -> None:
-    """Add a webhook for each type of event. All have the same request, which stands once."""
+    """Add a webhook for each type of event. All refer to one shared request definition."""
     kinds = [kind for of_case_type in EVENT_TYPES.values() for kind in of_case_type]
     body = {"required": True, "content": {"application/json": {"schema": build_event_schema(*kinds)}}}
     responses = {"2XX": {"description": "The event was accepted."}, "410": {"description": "Send no more."}}

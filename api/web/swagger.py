@@ -85,7 +85,7 @@ EXAMPLE_PAPERS = ("submission_letter", "achievement_report", "achievement_confir
 
 @dataclass(frozen=True)
 class Occasion:
-    """What the examples need to work when they are sent."""
+    """The year, time and demo credentials that make Swagger UI's example requests valid."""
 
     year: int
     now: datetime
@@ -114,7 +114,7 @@ def build_swagger_document(published: Json, occasion: Occasion, *, is_route_only
 
 
 def _map_example_bodies(occasion: Occasion) -> Json:
-    """Map the route's operations to bodies that take the demonstration's bloc `kinh-te` to an award."""
+    """Map operation ids to example bodies that take a nomination in the demo bloc `kinh-te` through to an award."""
     soon, later = (
         (occasion.now + one).astimezone(HANOI).isoformat(timespec="minutes")
         for one in (timedelta(minutes=30), timedelta(days=7))
@@ -174,7 +174,7 @@ def _build_proposal_form(fields: Json) -> Json:
 
 
 def _keep_only_route(document: Json) -> None:
-    """Keep the operations of the ordinary route, in its sections and its order, and what they refer to."""
+    """Keep only the operations in `ROUTE_SECTIONS`, grouped and ordered as there, and the components that they use."""
     found = {
         spec["operationId"]: (path, method, spec)
         for path, methods in document["paths"].items()

@@ -1,4 +1,4 @@
-"""How an act declares that it departs from the ordinary procedure, which lists it among the auditor's exceptions."""
+"""Marks the acts that depart from the ordinary procedure, so that auditors see them in their report of exceptions."""
 
 from dataclasses import dataclass, replace
 from enum import StrEnum

@@ -92,7 +92,7 @@ class Violation:
 
     @property
     def code(self) -> str:
-        """A short id by which an operator accepts this violation, and no other."""
+        """A short id with which an operator can accept this one violation."""
         return hash_text(f"{self.invariant} {self.subject} {self.detail}")[:10]
 
     def __str__(self) -> str:

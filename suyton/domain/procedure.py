@@ -317,7 +317,7 @@ def build_case_step(
 
 
 def may_undo_last_act(case: Undoable, actor: Actor, at: datetime) -> bool:
-    """Return whether the actor holds the office that did the case's last undoable act."""
+    """Return whether the actor has the role in which the case's last undoable act was done."""
     last = case.last_act
     return last is not None and actor.holds(last.role, last.scope_id, at)
 

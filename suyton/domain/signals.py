@@ -62,7 +62,7 @@ class ListChange(Generic[StateT]):
 
 @dataclass(frozen=True)
 class Signals:
-    """Acts that are signalled together."""
+    """A batch of acts that a round, sitting or decision signals to its nominations."""
 
     acts: Iterable[AddressedAct]
     reopens: bool = False
@@ -78,7 +78,7 @@ class PlacingProgress:
 
     @property
     def is_long_list_pending(self) -> bool:
-        """Whether the list is long and some of its nominations are still to be placed."""
+        """Whether the list is long and some of its nominations have not received its last signal yet."""
         return self.total > MAX_SYNCHRONOUS_LIST_SIZE and self.placed < self.total
 
 
@@ -110,19 +110,19 @@ def build_withdrawal(nomination: Nomination, list_chain: str, occasion: str) -> 
 
 
 def list_messages_of_nomination(before: Nomination, after: Nomination) -> Iterator[Message]:
-    """Yield the message of a withdrawal from a ballot or an agenda. A draft has struck the name out beforehand."""
+    """Yield the message that tells a round or sitting of a withdrawal. A draft decision is asked beforehand instead."""
     holder = find_holding_chain(before)
     if holder and after.stage is NominationStage.WITHDRAWN and before.stage is not NominationStage.IN_SIGNING:
         yield build_withdrawal(after, holder, str(after.revision))
 
 
 def find_reply_to_refused_act(nomination: Nomination, refused: ListAct) -> Message | None:
-    """Return the message for a list that could not place the nomination, because it is on hold or has moved on."""
+    """Return the withdrawal to send to a list whose act to add the nomination was refused; else None."""
     if refused.act in PLACING_ACTS and find_holding_chain(nomination) != refused.source:
         return build_withdrawal(nomination, refused.source, refused.key)
     return None
 
 
 def build_strike_key(act_key: str) -> str:
-    """Return the key under which a draft strikes out a nomination for its withdrawal or hold, and then tells it."""
+    """Build the idempotency key of the act by which a draft strikes out a nomination for a withdrawal or hold."""
     return f"{act_key}:struck"

@@ -33,12 +33,12 @@ class Task:
 
     @property
     def blocks(self) -> bool:
-        """Whether the case's stage waits for it. The act's row in the nomination's `PROCEDURE` may say otherwise."""
+        """Whether the case cannot advance until this task is done. Only a nomination has tasks that do not block."""
         return not (self.subject.startswith("nomination:") and self.act in _SIDE_ACTS)
 
     @property
     def piece(self) -> "tuple[str, str] | Task":
-        """The key by which tasks are counted: those that one paper settles count as one."""
+        """The key for counting tasks: tasks that are completed together by one paper share a key."""
         return (self.act, self.scope_id) if self.act in SETTLED_TOGETHER else self
 
 
@@ -47,7 +47,7 @@ identify_task = attrgetter("act", "role", "scope_id", "account_id")
 
 
 def merge_alike_tasks(tasks: Iterable[Task]) -> dict[object, Task]:
-    """Map a case's tasks by `identify_task`. Of alike ones, such as to close two consultations, keep the earliest due."""
+    """Map a case's tasks by `identify_task`; of tasks with the same key, keep the one that is due first."""
     merged: dict[object, Task] = {}
     for task in tasks:
         kept = merged.setdefault(identify_task(task), task)

@@ -19,7 +19,7 @@ from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
 
 @dataclass(frozen=True)
 class UndoRule:
-    """Which earlier act of its chain an undo reverses: the last with one of ``tags`` that still stands."""
+    """Which earlier act of its audit chain an undo reverses: the last with one of ``tags`` that is not undone yet."""
 
     tags: Collection[str] = ()
     """Empty if the undo's own name and facts say what it reverses."""

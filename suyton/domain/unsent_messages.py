@@ -59,7 +59,7 @@ def list_unsent_acts_of_round(
 
 
 def _find_placing(round_: BlocRound, candidate: Nomination) -> ListAct | None:
-    """Return the act that puts a candidate on its ballot, if it still stands before that ballot."""
+    """Return the act that puts a candidate on its ballot, or None if the candidate is not waiting for it."""
     if candidate.stage is NominationStage.IN_BLOC:
         round_ = replace(round_, second=None)
     elif candidate.stage is not NominationStage.AWAITING_FRESH_BALLOT:
@@ -88,7 +88,7 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
 
 
 def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
-    """Yield a decision's acts. Those on nominations that it has not reserved are known by their keys."""
+    """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
     ids, standing = {one.id for one in reserved}, {one.nomination_id for one in decision.standing}
     yield from decision_outcomes.list_acts_on_annulment(decision)
     as_drafted = replace(decision, recipients=tuple(replace(one, struck="") for one in decision.recipients))
@@ -107,7 +107,7 @@ def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nominati
 def list_unheard_withdrawals(
     case: BlocRound | Sitting | Decision, nominations: Sequence[Nomination], changed_ids: Collection[str]
 ) -> Iterator[Nomination]:
-    """Yield the nominations that an open list still counts on, although they have left it or could not join it."""
+    """Yield the nominations that an open list still includes, although they have left it or could not join it."""
     match case:
         case BlocRound(stage=RoundStage.BALLOTING | RoundStage.TIED):
             listed = {one.nomination_id for one in case.slate} - {*case.withdrawn_ids}

@@ -87,7 +87,7 @@ class TableLine:
 
     @property
     def is_on_record(self) -> bool:
-        """Whether the service has the data; it has none on national movements or a unit's own."""
+        """Whether the service has data for this line; it has none on national movements or a unit's own movements."""
         return not self.reach or not {Reach.PROVINCE, Reach.BLOC}.isdisjoint(self.reach)
 
     @property

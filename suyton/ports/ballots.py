@@ -79,7 +79,7 @@ class BallotBox(Protocol):
         ...
 
     def drop_absorbed_voters(self, at: datetime) -> None:
-        """Take the units off all open ballots whose vote would be a second one since a merger. Casting does so too."""
+        """Remove from all open ballots the merged units whose successor would vote twice. `cast` does this too."""
         ...
 
     def list_voters(self, ballot_id: str) -> tuple[str, ...]:
@@ -112,7 +112,7 @@ class BallotBox(Protocol):
     def turnout(self, ballot_id: str) -> Turnout: ...
 
     def check_owner(self, owner: OwnerState, at: datetime) -> None:
-        """Raise StaleRevision if the database knows otherwise, or has a message for the round or sitting."""
+        """Raise StaleRevision if the round or sitting differs from the database, or has an unprocessed message."""
         ...
 
     def is_slate_settled(self, owner_chain: str) -> bool:

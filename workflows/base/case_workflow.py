@@ -95,7 +95,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         return await self._signal_consequences(await self._write_act(transition, act, before_write, trigger=request))
 
     async def _write_without_signals(self, request: Request[T]) -> WrittenAct[T]:
-        """Write a user's act for a handler that must do something before it signals."""
+        """Write a user's act without signalling other workflows, which is left to the caller."""
         return await self._write_act(partial(self._compute_step, request), build_user_act(request), trigger=request)
 
     async def _signal_consequences(self, written: WrittenAct[T]) -> Receipt:
@@ -109,7 +109,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     async def _write_act(
         self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, trigger: NoticeTrigger = None
     ) -> WrittenAct[T]:
-        """Check an act, run `before_write`, and write the act with the notices of its `trigger`. Raise if it is refused.
+        """Validate an act, run `before_write`, and store the act with the notices of `trigger`. Raise if refused.
 
         A repeated act gets its first receipt.
         """
@@ -162,7 +162,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     async def _try_write_act(
         self, transition: Transition[T], act: Act, before_write: Callback = do_nothing, *, trigger: NoticeTrigger = None
     ) -> ActResult[T]:
-        """Write an act, or return its refusal once the database has confirmed the state."""
+        """Write an act, or return its refusal. If the refusal came from a stale state, reload and try again."""
         while True:
             revision = self._state.revision
             try:
@@ -199,6 +199,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
             upsert_stage_attribute(self._state.stage)
 
     def _publish_wait(self, whom: str, due_at: DueAt[T] = no_deadline) -> None:
+        """Set whom the case waits for and until when, and show that in the Temporal Web UI."""
         self._waits_for, self._due_at = whom, due_at
         self.publish_status()
 
@@ -291,7 +292,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
 
 def _was_stored_before(step: Step[T], receipt: Receipt) -> bool:
-    """Return whether a lost workflow task or run wrote the act, at another revision or at another time."""
+    """Return whether the receipt is from an earlier write of the act, by a workflow task or run that was lost."""
     if receipt.sequence != step.state.revision:
         return True
     return receipt.at != step.entry.at and workflow.patched(patches.CATCHES_UP)

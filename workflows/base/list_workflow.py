@@ -31,7 +31,7 @@ from workflows.nomination import NominationWorkflow
 
 
 class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
-    """Signals to its nominations the messages that each of its acts has stored, and takes their withdrawals."""
+    """Base class of the list workflows: signals each act to the listed nominations, and handles their withdrawals."""
 
     _procedure: ClassVar[Procedure[Any, Any]]
     _route_signals: ClassVar[Mapping[NominationAct, Signal[ListAct]]]
@@ -46,7 +46,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
         self._stores_messages = workflow.patched(patches.STORES_MESSAGES)
 
     async def _wait_for_earlier_signals(self, request: Request[T]) -> None:
-        """Hold a new act back until the signals of a long list's earlier acts are sent. Every update begins with this."""
+        """Wait until the queued signals of earlier acts are sent. Every update handler calls this first."""
         if not self._case.has_receipt(build_user_act(request).key):
             await self._signal_queue.wait_until_sent()
 
@@ -64,7 +64,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
     def _derive_signals(change: ListChange[T], /) -> Iterable[Signals]: ...
 
     async def _signal_consequences(self, written: WrittenAct[T], nominations: tuple[Nomination, ...] = ()) -> Receipt:
-        """Signal what follows from an act, and return its receipt. A long list returns first (see `SignalQueue`)."""
+        """Signal an act to the nominations and return its receipt. A long list sends the signals in the background."""
         if written.change:
             act = self._procedure.get_act_of_tag(written.receipt.tag)
             for batch in self._derive_signals(ListChange(act, *written.change, nominations)):

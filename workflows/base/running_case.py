@@ -1,4 +1,4 @@
-"""The state of a case in its workflow, with the lock and the receipts under which each act is written once."""
+"""A case's state inside its workflow, with the write lock and the receipts that make acts idempotent."""
 
 import asyncio
 from collections.abc import Callable, Mapping
@@ -58,6 +58,7 @@ class RunningCase(Generic[T]):
         return self._lock
 
     def adopt(self, state: T) -> None:
+        """Replace the case's state."""
         self._state = state
 
     @property

@@ -46,6 +46,7 @@ class RunningVote:
     # --- deciding on a state that is still current -----------------------------------------------
 
     def begin_wait(self) -> None:
+        """Mark the start of a wait for votes, so that `was_reloaded` can detect a later reload."""
         self._reloads_at_begin = self._case.reloads
 
     def was_reloaded(self) -> bool:
@@ -66,6 +67,7 @@ class RunningVote:
 
     @property
     def owner(self) -> OwnerState:
+        """The case's audit chain, revision and departed voters, with which a ballot activity detects a stale run."""
         return OwnerState(self._case.state.chain, self._case.state.revision, self.box.voters_left)
 
     # --- the open box ----------------------------------------------------------------------------
@@ -105,7 +107,7 @@ class RunningVote:
         return await call_activity(BallotActivities.read_turnout, self._case.state.ballot_id)
 
     async def move_closing_time(self, until: datetime | None, key: str) -> None:
-        """Move the box's closing time, which is refused once it is closed. With None, only confirm the revision."""
+        """Move the box's closing time; refused once it is closed. With None, only check that this run is not stale."""
         act = BoxAct(self._case.state.ballot_id, key, workflow.now(), until, self.owner)
         await call_activity(BallotActivities.extend_box, act)
 

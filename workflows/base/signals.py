@@ -18,7 +18,7 @@ Signal = Callable[[Any, A], Awaitable[None] | None]
 
 
 class HoldsNominations(ABC):
-    """The signal that every list takes, so that a nomination can send it without importing those workflows."""
+    """Declares the signal that every list handles, so that a nomination can send it without importing them."""
 
     @workflow.signal
     @abstractmethod

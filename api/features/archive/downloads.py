@@ -179,7 +179,7 @@ _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_T
 
 
 def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
-    """List each attached paper once, with its file name and the first entry that has it."""
+    """List each attached document once, with its file name and the first audit entry that refers to it."""
     label, found = container.paper_sources.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
     for entry in entries:
         for paper in (one for one in entry.attachments if one.sha256 not in found):

@@ -42,7 +42,7 @@ class CheckStep(StrEnum):
 
 @dataclass(frozen=True)
 class HistoryCheck:
-    """All that checking a spreadsheet needs, besides the records in the database."""
+    """The input for checking a spreadsheet of earlier awards, apart from the records in the database."""
 
     setting: HistorySetting
     mapping: SpreadsheetMapping
@@ -122,7 +122,7 @@ def _compare_with_import(
 
 
 def _drop_entries_without_facts(filled: ParsedSpreadsheet) -> ParsedSpreadsheet:
-    """Count the entries whose only fact an answer has left out among the dropped ones."""
+    """Move the entries that have neither a fact nor an error from ``rows`` to ``dropped``."""
 
     def has_fact(entry: SpreadsheetEntry) -> bool:
         return bool(entry.faults) or any(entry.values[name] for name in FACTS)

@@ -56,7 +56,7 @@ _LETTER_OF_PRAISE = re.compile(r"(?is)(gi[ấa]y khen|gk)\b(.*)")
 
 
 class HistoryFormat:
-    """Builds the format of one province's lists, and reads the values that need to know the province."""
+    """Builds the spreadsheet format for a province's earlier awards, and parses its province-specific cells."""
 
     def __init__(self, setting: HistorySetting, mapping: SpreadsheetMapping) -> None:
         self._setting, self._mapping = setting, mapping
@@ -116,7 +116,7 @@ class HistoryFormat:
         return self._setting.say(f"history_column.{column_id}")
 
     def _list_recipient_columns(self) -> list[Column]:
-        """List the columns about the recipient. The choice of a unit includes the province, which keeps the records that have none."""
+        """List the columns about the recipient. The unit choices include the province, for records without a unit."""
         setting = self._setting
         present = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
         ended = {unit_id: names[0] for unit_id, names in setting.unit_names.items() if present[names[0]] != unit_id}
@@ -277,7 +277,7 @@ class HistoryFormat:
     # --- values ---
 
     def _read_year_text(self, text: str) -> Reading:
-        """Read years. If two places name different ones, offer both."""
+        """Parse a text as years. If it joins conflicting texts, return NotUnderstood with their years as choices."""
         readings = [history_phrases.read_years(one, self._setting.today) for one in text.split(UNCLEAR_MARK)]
         return NotUnderstood(tuple(filter(None, map(get_value, readings)))) if readings[1:] else readings[0]
 
@@ -298,7 +298,7 @@ class HistoryFormat:
         return self._awards.read(text) if self._grants.is_grant(name) or not count_awards(name) else NotUnderstood()
 
     def _read_section_label(self, label: str) -> str:
-        """Return the last line of a label that names a unit, other than the bodies that collect all units' lists."""
+        """Return the last line of a title or group row that names a unit, ignoring bodies that compile the list."""
         lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
         for line in reversed(lines):
             unit_id = self.units.find_unit(self.units.split_workplace(line)[1])
@@ -343,7 +343,7 @@ class HistoryFormat:
         return replace(person, name=name), stage_names
 
     def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
-        """Decide the kind of recipient, and move all but a person's name out of its cell. Return the kind."""
+        """Determine and return the recipient's kind; move a person's honorific, post and alias out of the name cell."""
         cell, stated = texts[NAME], find_code("subject_kind", texts["subject_kind"])
         person, alias = self._split_name(cell)
         if stated or not texts["subject_kind"]:
@@ -370,7 +370,7 @@ class HistoryFormat:
         return kind
 
     def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
-        """Find the workplace and the unit; yield `unit` if only a title or a group row gives it."""
+        """Fill in workplace and unit in ``texts``; yield the field name `unit` if it came from a title or group row."""
         units, section = self.units, texts.pop(SECTION, "")
         workplace = texts["workplace"].replace("\n", ", ")
         if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
@@ -426,11 +426,11 @@ class HistoryFormat:
             texts["award"] = self._shorten_award(texts["award"], strip_purpose(texts["award"]))
 
     def _drop_words_without_effect(self, award: str, shorter: str) -> str:
-        """Return the ``shorter`` text if it is read as the same award, so that the other words show as skipped."""
+        """Return ``shorter`` if it parses as the same award, else ``award``. Dropped words are shown as skipped."""
         reading = self._read_award(award)
         return shorter if isinstance(reading, Read) and reading == self._read_award(shorter) else award
 
 
 def _is_never_typical(_text: str) -> bool:
-    """Keep a field from being found by its cells, since “Cấp tỉnh” or “Đột xuất” also stand in other columns."""
+    """Return False, so that a column is never detected by its cells: “Cấp tỉnh” or “Đột xuất” occur in others too."""
     return False

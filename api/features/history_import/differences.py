@@ -1,4 +1,4 @@
-"""Compares what an import stored with what its file gives when it is read today."""
+"""Compares the facts that an import stored with those that parsing its file again yields."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
@@ -24,7 +24,7 @@ class _DescribedFact(NamedTuple):
         return ", ".join(filter(None, self))
 
     def covers(self, read: "_DescribedFact") -> bool:
-        """Return whether this stored fact has all that is read today. A body may be worded differently."""
+        """Return whether this stored fact includes the newly parsed one. The awarding body's wording may differ."""
         return self.text == read.text and bool(self.body or not read.body)
 
 
@@ -36,7 +36,7 @@ def list_differences(
     *,
     has_unread_dates: bool,
 ) -> list[PlannedChange]:
-    """List, by name, the facts that only the import has and those that only today's reading has.
+    """List, by recipient name, the facts that were stored but are no longer parsed from the file, and the reverse.
 
     Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
     a birth that is not read today counts only if the spreadsheet ``has_unread_dates``.
@@ -83,7 +83,7 @@ def _compare_namesakes(
 
 
 def _fits(identity: SubjectIdentity, record: Subject) -> bool:
-    """Return whether a record has all that a row says about its recipient."""
+    """Return whether a stored record matches every detail that a row gives about its recipient."""
     is_person, was_person = (one.kind is SubjectKind.INDIVIDUAL for one in (identity, record))
     has_workplace = (
         identity.birth

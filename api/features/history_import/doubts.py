@@ -1,4 +1,4 @@
-"""Finds the titles, headings and remarks that leave it open whether the facts of a row were granted."""
+"""Finds the titles, headings and remarks that make it doubtful whether a row's awards were really granted."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
@@ -26,7 +26,7 @@ _LONGEST_OUTCOME = 8
 
 
 class GrantDoubts:
-    """Lists the texts of one table about which the user is asked."""
+    """Finds the texts in one table that suggest an award was not granted, so that the user can be asked about them."""
 
     def __init__(self, table: Table, grants: GrantReader) -> None:
         self._table, self._grants = table, grants
@@ -61,7 +61,7 @@ class GrantDoubts:
         return len(text) > 1 and not self._grants.is_grant(text)
 
     def _list_table_doubts(self) -> Iterator[str]:
-        """Yield what the sheet's name, the heading of the names and the notes below the table put in doubt."""
+        """Yield the sheet name, name column heading and notes below the table, if they cast doubt on its awards."""
         table = self._table
         if self._grants.is_doubtful_remark(table.sheet):
             yield table.sheet
@@ -83,13 +83,13 @@ class GrantDoubts:
         return list(filter(self._grants.is_doubtful_remark, map(get_heading, detail_columns)))[:1]
 
     def list_row_doubts(self, row: SheetRow, texts: Mapping[int, str], *, has_decision: bool) -> list[str]:
-        """List the doubts that a row's labels and remarks raise. A revocation is no doubt: it skips the award."""
+        """List the texts that cast doubt on a whole row, except revocations: a revoked award is skipped instead."""
         remarks = filter(None, (self._find_cell_doubt(column, text, has_decision) for column, text in texts.items()))
         empty = (f"{self._get_heading(c)}: –" for c, is_used in self._outcomes.items() if is_used and c not in texts)
         return [*self._list_label_doubts(row.labels), *(one for one in remarks if not says_revoked(one)), *empty]
 
     def _find_doubt_of_each_label(self, labels: Labels) -> list[str]:
-        """Choose one text of the titles, and one of each group row, since its lines are about the same rows."""
+        """Return at most one doubtful text each from a row's titles, from each of its group rows, and from its note."""
         titles, *groups, note = labels
         doubtful = [
             [] if self._table.header.is_template else [one for one in titles if not self._grants.is_grant(one)],

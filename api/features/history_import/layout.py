@@ -49,11 +49,11 @@ class HistoryLayout:
             slot.doubts = self._doubts.list_heading_doubts(slot.column, chain(*slot.details.values()))
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
-        """Return whether all that a column's headings name is true of a slot."""
+        """Return whether everything that a column's headings name (year, award, decision, body) matches the slot."""
         return all(slot.named.get(name, "").startswith(text) for name, text in self._named[column].items())
 
     def _assign_details(self, name: str, columns: Sequence[int]) -> None:
-        """Give the columns of one detail to the slots that they describe: by their headings, or else by position."""
+        """Assign the columns of one detail field, such as the year, to slots: by heading, or else by position."""
         kinds = {INITIATIVE} if name == "scope" else FACTS
         owners = {c: [s for s in self._slots if s.kind in kinds and self._may_describe(c, s)] for c in columns}
         for column in columns:
@@ -89,7 +89,7 @@ class HistoryLayout:
 
 
 def _choose_by_position(column: int, rivals: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:
-    """Choose the slots between a column and the one before it, or after it where the details come first."""
+    """Choose the slots that a detail column describes: those to its left, or to its right if details come first."""
     if rivals[0] < slots[0].column and len(rivals) > 1:
         end = min((other for other in rivals if other > column), default=slots[-1].column + 1)
         chosen = [slot for slot in slots if column < slot.column < end]

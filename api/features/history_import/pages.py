@@ -46,7 +46,7 @@ def _check_is_standing_officer(ctx: PageContext) -> None:
 
 @router.get("")
 def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "") -> Response:
-    """Show the form. ``again`` names an import whose file is read anew; ``checking`` waits for a long spreadsheet."""
+    """Show the upload form. ``again`` is an import whose file to parse again; ``checking`` polls a running check."""
     _check_is_standing_officer(ctx)
     ctx.refusal = ctx.restore_form_draft()
     if again:
@@ -89,7 +89,7 @@ def _find_earlier_import(ctx: PageContext, form: Form, papers: Sequence[Document
 
 
 def _wait_for_check(ctx: PageContext, form: Form, papers: Sequence[DocumentReference]) -> CheckedHistory | CheckStep:
-    """Check the form's list; return the step that a long one is at if that takes a while."""
+    """Check the submitted spreadsheet; return the result, or the current step if the check is still running."""
     listed, rows, earlier = (
         _prepare_spreadsheet(ctx, form, papers),
         read_row_filter(form),

@@ -21,7 +21,7 @@ Variant = tuple[str, ...]
 
 
 def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
-    """Add a question to the entries that would become one recipient though they differ, and apply its answer.
+    """Ask whether differing entries with one name and workplace are the same recipient, and apply the user's answer.
 
     The question is open if they contradict each other. Otherwise it has the guess that they are one person.
     """
@@ -87,7 +87,7 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
 
 
 def _collect_values(group: Sequence[SpreadsheetEntry], name: str, *, counts_empty: bool = False) -> set[str]:
-    """Collect a field's values. A missing one may count, since it could have told namesakes apart."""
+    """Collect a field's distinct values in the group; with ``counts_empty``, also a blank, except for the honorific."""
     values = {entry.values[name].casefold() for entry in group}
     return values if counts_empty and name != "honorific" else values - {""}
 
@@ -97,7 +97,7 @@ def _describe_value(ctx: Translator, name: str, value: str) -> str:
 
 
 def _contradict_each_other(group: Sequence[SpreadsheetEntry], differing: Sequence[str]) -> bool:
-    """Return whether rows differ in a detail that a person keeps, or have two posts in one year."""
+    """Return whether the rows differ in honorific or other personal detail, or give two posts for one year."""
     if any(len(_collect_values(group, name)) > 1 for name in ("honorific", "other_detail")):
         return True
     posts = {(entry.values["year"], entry.values["post"].casefold()) for entry in group if entry.values["post"]}

@@ -82,7 +82,7 @@ class HistorySpreadsheet:
         return check_history_spreadsheet(check, worksheets, database.history_imports, begin_step)
 
     async def find_start_receipt(self, key: str) -> Receipt | None:
-        """Find the receipt of this import if it is sent again, which spares reading the spreadsheet."""
+        """Find the receipt of an import already started under this idempotency key, so that a retry skips parsing."""
         return await self._ctx.acts.history_imports.find_start_receipt(self._ctx.actor, key, self.input_hash)
 
     async def start_import(self, checked: CheckedHistory, key: str, confirms: Collection[str] | None = None) -> Receipt:

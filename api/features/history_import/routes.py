@@ -47,7 +47,7 @@ RECORDS_PER_PAGE = 200
 
 
 def _prepare_spreadsheet(ctx: Importer, body: HistoryListBody) -> tuple[HistorySpreadsheet, HistoryImport | None]:
-    """Return the spreadsheet, and the import whose file it is."""
+    """Return the spreadsheet, and the earlier import whose file it reuses, if the body names one in ``again``."""
     earlier = ctx.acts.history_imports.get_visible_progress(ctx.visibility, body.again).case if body.again else None
     source = SpreadsheetSource(earlier.file) if earlier else body.source
     return HistorySpreadsheet(ctx, source, body.mapping.to_mapping(), body.complete_from, body.complete_to), earlier

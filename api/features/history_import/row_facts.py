@@ -88,7 +88,7 @@ def _names_fact(text: str) -> bool:
 
 @dataclass
 class Slot:
-    """The columns that together hold one kind of fact of a row."""
+    """A column of awards, ratings or initiatives, with the columns that give its details, such as year and decision."""
 
     column: int
     """The column of the award, rating or initiative; 0 if only its details have columns."""
@@ -223,7 +223,7 @@ class RowFacts:
         described: list[tuple[Slot, RowPart]],
         found: list[tuple[Slot, RowPart]],
     ) -> list[tuple[Slot, RowPart]]:
-        """Add a detail's cell to the facts that it describes; return all facts, which a cell with several may multiply."""
+        """Copy a detail, such as the year, to the facts it describes. Return all facts; several values may add more."""
         filled = [
             c
             for c in columns
@@ -281,7 +281,7 @@ class RowFacts:
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
 
     def _copy_for_each_decision(self, part: RowPart, count: int) -> list[RowPart]:
-        """Copy a fact for each of its decisions, giving each copy one of its years if they are as many."""
+        """Copy a fact once per decision, splitting its years among the copies; do not copy if they do not pair up."""
         years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
         if 1 < len(years) != count:
             return [part]
@@ -315,7 +315,7 @@ class RowFacts:
                 part.guessed |= {key} if is_doubtful else set()
 
     def _complete(self, slot: Slot, part: RowPart) -> RowPart:
-        """Fill in what the row does not say from the headings, and from the rows above the table."""
+        """Fill in a fact's missing award, year, decision and body from column headings, titles and group rows."""
         texts, context = part.texts, {**self._row.inherited, **slot.named}
         headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
         decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
@@ -405,7 +405,7 @@ def _is_higher_award(text: str) -> bool:
 
 
 def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool) -> str:
-    """Return the award of a cell, whose ``heading`` may name one. ``rest`` is the cell without year and decision."""
+    """Combine a cell's text and its column ``heading`` into the award's name. ``rest`` omits year and decision."""
     if count_awards(rest) or not heading:
         return "" if TICK.fullmatch(rest) or (has_details and not rest) else rest or piece
     if not rest or TICK.fullmatch(rest):
@@ -418,7 +418,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
 
 
 def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
-    """Merge each part that has only a rating or an initiative into the row's first part for that year that lacks it."""
+    """Merge each rating or initiative without an award into the row's first entry of that year that has none."""
     joined: list[RowPart] = []
     for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
         own = [name for name in FACTS if part.texts[name]]

@@ -48,7 +48,7 @@ class HistoryRowReader:
         return HistoryRow(identity, facts, is_unit)
 
     def _identify(self, entry: SpreadsheetEntry) -> tuple[SubjectIdentity, bool]:
-        """Return whom an entry names, and whether that is a unit itself."""
+        """Return the identity of an entry's recipient, and whether the recipient is the unit itself."""
         values = entry.values
         kind, unit_id = SubjectKind(values["subject_kind"]), values["unit"] or self._setting.province.id
         if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:

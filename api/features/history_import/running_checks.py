@@ -39,7 +39,7 @@ class RunningChecks:
         self._lock = threading.Lock()
 
     def wait_for_check(self, account_id: str, key: str, check: Check) -> CheckedHistory | CheckStep:
-        """Start the check unless it runs under this key; return its result once, or else the step that it is at."""
+        """Start the check unless it is running under ``key``. Wait briefly; return its result or its current step."""
         with self._lock:
             self._checks = {
                 id_: one for id_, one in self._checks.items() if time.monotonic() < one.started_at + KEPT_SECONDS

@@ -23,7 +23,7 @@ _OTHER_POSTS = "phó|trưởng|nguyên|quyền|kiêm|bí thư|chủ|(ủy|thành
 
 @dataclass(frozen=True)
 class HistorySetting(Localized):
-    """A province's names, units and awards, with the day and the user's language."""
+    """What parsing earlier awards needs: the province's names, units and awards, today's date and the language."""
 
     province: Province
     province_names: Sequence[str]

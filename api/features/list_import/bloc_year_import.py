@@ -56,7 +56,7 @@ def plan_bloc_membership_changes(
 
 
 def _merge_rows_into_bloc_membership(before: BlocYear, rows: MemberRows) -> BlocYear | None:
-    """Return the bloc's year as the rows have it, or None unless it has one leader and one deputy.
+    """Return the bloc year with the rows applied; None unless it then has exactly one leader and one deputy.
 
     Rows that name both are the whole bloc. Otherwise they join the members that it has.
     """

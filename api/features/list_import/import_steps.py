@@ -51,7 +51,7 @@ class ImportStep:
 
     @property
     def content_hash(self) -> str:
-        """The hash by which a confirmation names the step that its preview showed."""
+        """A hash of the step, used to check that the user confirms what the preview showed."""
         # Without the actor, whose state changes when they confirm with a passkey.
         arguments = {
             name: replace(value, actor=SYSTEM_ACTOR) if isinstance(value, Request) else value
@@ -90,7 +90,7 @@ class AmbiguousName:
 
 @dataclass
 class ImportOutcome:
-    """The complete plan of an import."""
+    """The planned steps of an import, with its questions, ambiguous names and errors."""
 
     steps: list[ImportStep] = field(default_factory=list)
     known: list[tuple[int, int]] = field(default_factory=list)
@@ -153,7 +153,7 @@ def build_dry_run_act(ctx: ImportContext) -> Act:
 def convert_refusal_to_cell_error(
     ctx: ImportContext, row: SpreadsheetEntry, column: str, refusal: DomainError
 ) -> CellError:
-    """Place a refusal at the cell that it concerns, or else in ``column``."""
+    """Convert a refusal to an error on the cell that it concerns, or else on the cell in ``column``."""
     column = next((name for name in refusal.concerns if name in row.places), column)
     facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
     return row.build_cell_error(column, f"error.{refusal.code}", **facts)

@@ -38,7 +38,7 @@ class ListOption:
 
 @dataclass(frozen=True)
 class FieldOption(ListOption):
-    """Something that a column can be read as."""
+    """A field that the user can map a column to."""
 
     shown_under: str = ""
     """The field in whose column the page shows this one."""
@@ -46,7 +46,7 @@ class FieldOption(ListOption):
 
 @dataclass(frozen=True)
 class ColumnPreview:
-    """A filled column. `field` is what it is read as, or `-`; `guess` is the reader's proposal."""
+    """A non-empty column. `field` is the field that it is mapped to, or `-`; `guess` is the parser's suggestion."""
 
     letter: str
     heading: str
@@ -62,7 +62,7 @@ class ColumnPreview:
 
 @dataclass(frozen=True)
 class RowPreview:
-    """A non-empty row. `reason` says why the reader proposes to skip it; it is empty for data."""
+    """A non-empty row. `reason` says why the parser suggests skipping it; it is empty for a data row."""
 
     number: int
     text: str
@@ -86,7 +86,7 @@ class RowPreview:
 
 @dataclass(frozen=True)
 class TablePreview:
-    """A table. `reason` says why the reader proposes to skip it. Only a read one spreadsheets its rows."""
+    """A table. `reason` says why the parser suggests skipping it. Rows are listed only if the table is read."""
 
     table: int
     sheet: str

@@ -35,7 +35,7 @@ class SpreadsheetSource:
 
     @property
     def content_hash(self) -> str:
-        """Identifies the spreadsheet to which row numbers and column letters refer."""
+        """A hash of the spreadsheet, which ties a mapping's row numbers and column letters to it."""
         return hash_user_input(self.pasted.splitlines() or (self.file.sha256 if self.file else ""))[:16]
 
     def open(self, ctx: ImportContext) -> BinaryIO:
@@ -86,7 +86,7 @@ class SpreadsheetFindings:
 
 @dataclass(kw_only=True)
 class SpreadsheetPlan(SpreadsheetFindings):
-    """The findings about a list of proposals, people or units, and the way to import it."""
+    """The findings about a spreadsheet of proposals, people or units, with a callback that starts its import."""
 
     start: Callable[[str], Awaitable[ImportResult]]
     """Carries the plan out under an idempotency key."""
@@ -175,7 +175,7 @@ def check_column_mapping(filled: ParsedSpreadsheet) -> None:
 async def run_reviewed_import(
     ctx: ImportContext, review: SpreadsheetReview, key: str, previewed_hashes: Collection[str] | None = None
 ) -> ImportResult:
-    """Import a reviewed list, and save its corrections for the next one.
+    """Import a reviewed spreadsheet, and save the user's corrections for the next import.
 
     ``previewed_hashes`` are the hashes of the preview that the user saw, if they saw one.
 

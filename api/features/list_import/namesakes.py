@@ -38,7 +38,7 @@ class RowMatcher:
         """The records that some row is known to mean."""
 
     def match_row(self, row: TypedNominee) -> Candidature | None:
-        """Return the row's candidature on its existing or new record; None while the user has to answer."""
+        """Return the row's candidature, linked to an existing or new record; None until the user says who is meant."""
         match = self._finder.find(row)
         record = self._find_certain_record(match)
         is_certain = record is not None and record.id not in self._contested_ids

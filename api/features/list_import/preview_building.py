@@ -159,7 +159,7 @@ class _Rows:
         return _STATE_RANKS[state], state is RowState.NEEDS_CHOICE and origin not in self._first_with_errors, origin
 
     def select_page(self, row_filter: RowFilter) -> tuple[set[Origin], int]:
-        """Select a page of rows, and those that the user has ticked in or out; count the pages."""
+        """Return one page of rows plus those that the user included or excluded by hand, and the number of pages."""
         words = fold_for_search(row_filter.text).split()
 
         def is_wanted(origin: Origin) -> bool:
@@ -206,7 +206,7 @@ class _Rows:
         )
 
     def _describe_errors(self, origin: Origin) -> list[str]:
-        """Word a row's errors, each with its cell, and with its field unless it quotes the text."""
+        """Format a row's errors, each with its cell reference and, unless it quotes the cell, its field's heading."""
         fields = {
             place: name
             for entry, _ in self._entries.get(origin, ())
@@ -231,7 +231,7 @@ _STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
 
 
 class _Questions:
-    """The questions of a preview: those of the shown rows and those with an answer, and others as far as they fit."""
+    """A preview's questions: all that are answered or concern a shown row, and others up to `MAX_OPTIONS_SHOWN`."""
 
     def __init__(
         self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
@@ -358,7 +358,7 @@ def _warn_of_unused_words(ctx: Translator, filled: ParsedSpreadsheet) -> Iterato
 
 
 def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Iterator[str]:
-    """Name the tables and the filled columns that are not read, and the columns that are read as remembered."""
+    """Yield warnings about skipped tables, skipped non-empty columns, and columns mapped as in an earlier import."""
     for table in tables:
         place = table.sheet or str(table.table)
         if not table.is_read:

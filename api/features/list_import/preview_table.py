@@ -1,4 +1,4 @@
-"""Arranges a spreadsheet's preview as one table, in which each question stands in the first row that it concerns."""
+"""Arranges a spreadsheet's preview as one table, showing each question in the first row that it concerns."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -22,7 +22,7 @@ class ShownValue:
 
 @dataclass(frozen=True)
 class ShownEntry:
-    """One line of the table."""
+    """One line of the preview table."""
 
     cells: list[list[ShownValue]]
     note: str
@@ -37,7 +37,7 @@ class ShownRow:
     entries: list[ShownEntry]
 
     def list_problems(self) -> Iterator[tuple[str, ShownValue | None]]:
-        """Yield the row's errors and the open questions that it is the first to have, each with the other if they match."""
+        """Yield each error of the row with the unanswered question about it, if any; then its other such questions."""
         values = (one for entry in self.entries for cell in entry.cells for one in cell if one.is_asked_here)
         asked = {one.position: (one, q.text) for one in values if (q := one.question) and not (q.guess or q.answer)}
         for error in self.row.cell_errors:

@@ -14,7 +14,7 @@ from suyton.domain.rules.allowance import IfExceeded
 
 @dataclass(frozen=True)
 class SpreadsheetAllowances:
-    """What a spreadsheet does to the allowances of its rows."""
+    """How much of each allowance the proposals in a spreadsheet would use, and the reason given for any excess."""
 
     drafts: Sequence[Nomination]
     uses: dict[str, list[AllowanceUse]]
@@ -27,11 +27,11 @@ class SpreadsheetAllowances:
         return cls(drafts, list_uses_if_proposed(ctx.database, drafts), given)
 
     def list_taken_uses(self, nomination_id: str) -> list[AllowanceUse]:
-        """List the allowances of which a row takes a place as soon as it is proposed."""
+        """List the allowances that a row counts against as soon as it is proposed."""
         return [one for one in self.uses[nomination_id] if nomination_id in one.holder_ids]
 
     def sort_for_submission(self) -> list[str]:
-        """Sort the rows that take a place last, since the others can be the base of a share."""
+        """Order the nomination ids: rows that use an allowance come last, as others may raise a percentage limit."""
         return sorted(self.uses, key=lambda one: bool(self.list_taken_uses(one)))
 
     @property
@@ -44,7 +44,7 @@ class SpreadsheetAllowances:
         return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken)
 
     def find_reason(self, nomination_id: str) -> str:
-        """Return the spreadsheet's reason if it exceeds an allowance of this row."""
+        """Return the user's reason for the excess if an allowance that this row uses is exceeded, else ""."""
         is_needed = any(one.excess_ids for one in self.list_taken_uses(nomination_id))
         return self.reason.text if self.reason and is_needed else ""
 

@@ -113,7 +113,7 @@ def _guess_honorific(text: str) -> str:
 
 
 def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
-    """Build the column for the kind of recipient. Where that is in doubt, its text is the name."""
+    """Build the column for the kind of recipient. If the kind is unclear, the column holds the name to guess from."""
     return Column(
         "subject_kind",
         ctx.say("list.subject_kind"),
@@ -261,7 +261,7 @@ def build_proposal_spreadsheet_format(
 
 
 def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:
-    """Join an award and the body that is to give it. If they contradict each other, the text is not understood."""
+    """Append the awarding body to an award's name if needed. If the two conflict, join them with `UNCLEAR_MARK`."""
     found = match_start(
         "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words := phrases.normalize_award_phrase(award)
     )

@@ -15,7 +15,7 @@ GROUND = "ground_id"
 
 
 class SpreadsheetGrounds:
-    """Shows each chosen ground as a guess. One answer changes it for all rows with that award and guess."""
+    """Guesses each row's ground and asks the user about it. One answer covers all rows with that award and guess."""
 
     def __init__(self, ctx: ImportContext, answers: Mapping[str, str], dossier: Sequence[DocumentReference]) -> None:
         self._ctx, self._answers, self._sent = ctx, answers, {paper.kind for paper in dossier}
@@ -26,7 +26,7 @@ class SpreadsheetGrounds:
     def choose_ground(
         self, result: RowResult, candidature: Candidature, record: SubjectRecord, rulebook: Rulebook
     ) -> str:
-        """Add the question to a row's result, and return the ground's id; "" while its papers are missing."""
+        """Return the row's ground id and add a question about it to ``result``; "" if none fits or it lacks papers."""
         rule, kind, subject_kind = rulebook.award(candidature.award_id), candidature.kind, candidature.subject_kind
         fitting = {one.id: one for one in rule.grounds if kind in one.kinds and subject_kind in one.subjects}
         claim = Claim(rule.id, candidature.year, kind, on=self._ctx.today)

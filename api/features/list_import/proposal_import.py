@@ -210,7 +210,7 @@ class ImportedProposal:
 
     @property
     def content_hash(self) -> str:
-        """The hash by which a confirmation names the row that its preview showed."""
+        """A hash of the row, used to check that the user confirms what the preview showed."""
         return hash_user_input(self.candidature, self.summary, self.answer)[:16]
 
 

@@ -22,7 +22,7 @@ from suyton.ports import Rulebooks
 
 
 class HonourIndex:
-    """Subjects with their awards, longest without this award (or any) first.
+    """Lists subjects with their awards, starting with those who have gone longest without the given award (or any).
 
     Covers the given unit or the user's own units, with their people; otherwise every visible unit, even one without
     a record. People are ordered by a summary of their awards, so that only those on a page need to be read.
@@ -77,7 +77,7 @@ class HonourIndex:
         return Page(tuple(found[one.id] for one in subjects), next_cursor)
 
     def _find_position(self, cursor: str) -> int:
-        """Find where the cursor's subject stood, even if it has been honoured since."""
+        """Find the index at which to resume paging, even if the cursor's subject has since received an award."""
         last_year, position = parse_record_cursor(cursor, self._order)
         sort_key = self._build_sort_key(self._order[position], last_year)
         return bisect_left(self._order, sort_key, key=lambda one: self._build_sort_key(one, self.last_years[one.id]))

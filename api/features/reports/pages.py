@@ -76,7 +76,7 @@ def show_statistics(ctx: SignedIn) -> Response:
 
 
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
-    """Count the year's imported awards, unless the page has a filter that they cannot answer."""
+    """Count the year's imported awards; empty if the page is filtered by anything other than year and unit."""
     params = ctx.query_params
     if any(params[name] for name in params if name not in {"year", "unit_id"}):
         return {}
@@ -195,7 +195,7 @@ class ProcessingTimeChart:
 
 
 def _round_days(span: float) -> Decimal:
-    """Round a number of days; less than a day is 0, which the page words and does not draw."""
+    """Round a number of days. Less than a day becomes 0, which the page shows as text instead of a bar."""
     if span < 1:
         return Decimal(0)
     return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))

@@ -47,7 +47,7 @@ class DueAward:
 def show_attainable_awards(
     ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", cursor: str = ""
 ) -> Response:
-    """List prospects of ``unit_id`` or the user's units, with their people; else of every readable unit."""
+    """Show who is due for an award in ``unit_id`` or the user's units, people included; else in all readable units."""
     year = year or ctx.year
     units, with_people = select_units_to_search(
         ctx.visibility, ctx.actor, ctx.name_lookup.unit_histories, unit_id, ctx.now

@@ -115,7 +115,7 @@ def _find_or_link_account(
 async def _sync_roles_from_sso_claims(
     ctx: PageContext, provider: OpenIdProvider, account: Account, claims: Mapping[str, Any]
 ) -> None:
-    """Grant and end roles to match the OpenID claims, except those the provider does not manage or withheld."""
+    """Grant and end the roles that the provider manages to match its claims. A missing claim ends no role."""
     person = await run_in_threadpool(ctx.container.database.people.get_person, account.id)
     held = {f"{one.role}/{one.scope_id}" for one in person.list_unexpired_appointments(ctx.now) if not one.in_place_of}
     claimed = {one.office for one in provider.offices if one.is_granted_by_claims(claims)}

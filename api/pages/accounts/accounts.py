@@ -221,7 +221,7 @@ def _summarise_pending_tasks(ctx: PageContext, person: Person) -> tuple[str, ...
 
 
 def _list_substitutes(ctx: PageContext, absent: Person) -> Options:
-    """List possible substitutes: colleagues in the same place, or all staff if an administrator chooses."""
+    """List possible substitutes: colleagues in the same unit or body, or all staff if an administrator chooses."""
     where = {one.scope_id for one in absent.list_unexpired_appointments(ctx.now)}
     anyone = absent.id != ctx.actor.account_id
     return [

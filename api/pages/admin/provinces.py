@@ -340,7 +340,7 @@ def check_province_staff(ctx: PageContext, province_id: str) -> None:
 
 
 def check_archive_access(ctx: PageContext, province_id: str) -> None:
-    """Raise Unknown unless the user may read the whole province; a successor's staff may, not administrators."""
+    """Raise Unknown unless the user may read the whole province. Its successor's staff may; administrators may not."""
     known = province_id in ctx.name_lookup.provinces_by_id
     check_visible(known and ctx.visibility.can_read_whole_province(province_id), "province", province_id)
 

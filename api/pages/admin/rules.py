@@ -218,7 +218,7 @@ def _require_may_set_rules(ctx: PageContext) -> None:
 
 @dataclass(frozen=True)
 class RuleToday:
-    """A rule's current value, shared by these awards or independent of any award."""
+    """A rule's current value and the awards that share it; no awards if the rule is independent of them."""
 
     stated: Stated | None
     award_ids: tuple[str, ...]

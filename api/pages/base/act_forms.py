@@ -351,7 +351,7 @@ async def submit_acts_in_order(
 
 
 def find_expected_revision(ctx: PageContext, chain: str, seen_revision: int | None) -> int | None:
-    """Return the revision that the case has if no person changed it since it was seen."""
+    """Return the revision that the user saw, advanced past automatic audit entries that change no stage."""
     if seen_revision is None:
         return None
     return advance_past_automatic_entries(

@@ -79,7 +79,7 @@ def build_bulk_act_url(act: str, back: str, ids: Sequence[str], **prefill: str) 
 def show_bulk_act_review(
     ctx: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
-    """Review the ticked cases, plus those awaiting the act in unit `waiting_in` or done in bulk act `of`."""
+    """Show a review of the ticked cases, plus those awaiting the act in unit `waiting_in` or done in bulk act `of`."""
     ids = ctx.query_params.getlist("nomination_id")
     if waiting_in:
         ids += _list_nomination_ids_awaiting_act(ctx, act, waiting_in)

@@ -86,7 +86,7 @@ class CaseTitles:
 
 
 def _get_titled_chain(chain: str) -> str:
-    """Return the nomination's chain for its casework, which has no title of its own."""
+    """Map a casework chain, which has no title, to its nomination's chain; return any other chain unchanged."""
     case_type, _, subject = chain.partition(":")
     return f"nomination:{subject}" if case_type == "casework" else chain
 

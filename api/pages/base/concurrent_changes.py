@@ -26,7 +26,7 @@ def find_last_stage_change(entries: Iterable[Entry]) -> Entry | None:
 
 
 def advance_past_automatic_entries(seen_revision: int, entries: Iterable[Entry]) -> int:
-    """Advance the revision past the automatic entries right after it: they change no stage or user's decision."""
+    """Advance the revision past the automatic audit entries that directly follow it and change no stage."""
     for entry in entries:
         if entry.role != Role.PROCESS or entry.stage_from != entry.stage_to:
             break

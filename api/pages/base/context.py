@@ -193,7 +193,7 @@ class PageContext(PageFormatter):
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
     def has_signer_left(self, decision: Decision) -> bool:
-        """Return whether a number given today would date a signed decision after its signer's time in office."""
+        """Return whether the decision is signed but not numbered, and its signer has left office by today."""
         if decision.stage is not DecisionStage.SIGNED:
             return False
         return has_signer_left(self.container.database.accounts.get_actor(decision.signer_id), decision, self.today)
@@ -241,7 +241,7 @@ class PageContext(PageFormatter):
         return self.container.case_queries.list_user_tasks(self.actor, self.now)
 
     def list_tasks_for_same_acts(self, *cases: str) -> tuple[Task, ...]:
-        """List and cache the user's tasks on these cases or for the same acts; all tasks may be thousands."""
+        """List and cache only the user's tasks on these cases or for the same acts, since a user may have thousands."""
         if cases not in self._near:
             self._near[cases] = self.container.case_queries.list_tasks_for_same_acts(cases, self.actor, self.now)
         return self._near[cases]
@@ -267,7 +267,7 @@ class PageContext(PageFormatter):
 
     @property
     def is_on_demo_tour(self) -> bool:
-        """True on the pages of the cases that a demonstration's visitor follows. They lead to no other case."""
+        """Whether this page shows one of the demo tour's cases. Such a page leads to no other case."""
         return self.demo_tour is not None and self.demo_tour.includes(self.case_chain)
 
     @cached_property
@@ -352,7 +352,7 @@ class PageContext(PageFormatter):
 
     @cached_property
     def _page_drafts(self) -> tuple[FormDraft, ...]:
-        """This page's drafts, read once so that a form's revision is that of the content that it shows."""
+        """This page's saved form drafts, cached so that a form's content and revision come from the same read."""
         return self.container.database.form_drafts.list_drafts(self.actor.account_id, self.now, self.form_draft_path)
 
     def is_autosaved(self, act: str) -> bool:
@@ -363,7 +363,7 @@ class PageContext(PageFormatter):
         return self.submitted_form.draft_edit if self.submitted_form.act_name == act else None
 
     def build_draft_edit(self, act: str) -> DraftEdit:
-        """Build the revisions for an autosaved form: those that it was submitted with, or those of a new tab."""
+        """Build an autosaved form's draft revisions: continue those of the submitted form, or start a new tab's."""
         if edit := self.get_submitted_draft_edit(act):
             return replace(edit, saving=replace(edit.saving, save_number=edit.saving.save_number + 1))
         loaded = next((one.revision for one in self._page_drafts if one.act == act), DraftRevision())

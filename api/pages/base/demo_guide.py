@@ -76,7 +76,7 @@ class TourStep:
 
 @dataclass(frozen=True)
 class TourProgress:
-    """A tour as it stood when it was loaded."""
+    """A snapshot of how far a demo tour has got: its round and its nomination."""
 
     container: Container
     demonstration: Demonstration
@@ -165,7 +165,7 @@ def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
 
 
 def find_tour_under_way(container: Container, now: datetime) -> TourProgress | None:
-    """Find the tour that began last, until a few minutes after its end."""
+    """Find the most recently started tour; None once it has been over for a few minutes."""
     last = next(reversed([one for one in list_tours(container, now) if one.round]), None)
     if last and last.is_over and not (last.case and now - last.case.stage_since <= GUIDE_STAYS):
         return None

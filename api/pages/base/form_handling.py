@@ -226,7 +226,7 @@ def _has_newer_draft(ctx: PageContext, form: Form) -> bool:
 
 
 def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
-    """Find an entry newer than the page that might change the user's mind, unless the form is already recorded."""
+    """Find a conflicting audit entry added since the page was loaded; None if this submission is already recorded."""
     seen = parse_count_or_none(form.get_text("seen"))
     if not ctx.case_chain or seen is None:
         return None

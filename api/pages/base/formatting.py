@@ -220,7 +220,7 @@ class PageFormatter:
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
     def format_deadline(self, at: datetime) -> str:
-        """Format a deadline that follows a step's name, where “in 29 days” would read as its start."""
+        """Format a deadline as “by 28 January”, or in days if overdue. “In 29 days” would read as the step's start."""
         found = self.build_deadline_view(at)
         return self.format_days_to_deadline(at) if found.is_late else self.say("page.nomination.by", day=found.day)
 

@@ -437,7 +437,7 @@ class ConfirmationNeeded(Exception):
 
 @dataclass(frozen=True)
 class RedisplayedForm:
-    """A form that was not carried out and is shown again: refused, or awaiting confirmation."""
+    """A submitted form that is shown again, because it was refused or needs confirmation."""
 
     sentence: str
     form: Form

@@ -1,4 +1,4 @@
-"""The navigation menu: each role's own pages with the user's task counts, and the pages to look things up in."""
+"""The navigation menu: the work pages of each role with the user's task counts, and the reference pages."""
 
 from collections import Counter
 from collections.abc import Mapping
@@ -98,13 +98,13 @@ class Menu:
     look_up: tuple[MenuItem, ...]
 
     def list_tabs(self, path: str) -> tuple[MenuItem, ...]:
-        """List the tabs of the page at this path; none unless it shares its entry with others."""
+        """List the tabs of the menu entry that has a tab at this path; empty if no entry does."""
         shared = (one.tabs for one in (*self.work, *self.look_up) if any(tab.address == path for tab in one.tabs))
         return next(shared, ())
 
 
 def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
-    """Build a user's menu. If their roles together have too many entries, those of their first roles stay in sight."""
+    """Build a user's menu. The main section has up to `MAX_WORK_ENTRIES` entries, those of the first roles first."""
     held = [one.role for one in actor.appointments if one.is_live(now)]
     own = dict.fromkeys((TASKS, *(one for role in held for one in _WORK_ENTRIES_BY_ROLE.get(role, (DECISIONS,)))))
     in_sight = list(own)[:MAX_WORK_ENTRIES]

@@ -1,4 +1,4 @@
-"""The review of a form: a page shows what the act will do, and its confirmation carries the hash.
+"""The review step of a form: a page shows what the act will do, and the confirmation sends back that review's hash.
 
 On confirmation the review is computed again. If it differs, it is shown again and nothing is done.
 """

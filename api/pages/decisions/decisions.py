@@ -263,7 +263,7 @@ def show_decision_history(decision_id: str, ctx: SignedInAsOfDay) -> Response:
 
 
 def _load_briefing_before_issue(ctx: PageContext, decision: Decision) -> dict[str, Briefing]:
-    """Load the signer's card. After the signature it stays only if the record speaks against an award."""
+    """Load the signer's briefing for an unissued decision; once it is signed, only if the briefing has findings."""
     if decision.stage not in {DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED}:
         return {}
     briefings = load_briefings(ctx.container.database, ctx.container.rulebooks, ctx.reader, [decision])

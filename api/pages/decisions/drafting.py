@@ -87,7 +87,7 @@ def show_draft_form(
 
 
 def _list_alike_first(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> list[str]:
-    """List the cases of the first one's year whose rules let one decision name them."""
+    """List the ids of the cases that can share a decision with the first row: same year and compatible rules."""
     cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
     of_year = [cases[one.id] for one in rows if one.year == rows[0].year]
     refusals = list_decision_refusals(list_case_rules(ctx.container.rulebooks, of_year))

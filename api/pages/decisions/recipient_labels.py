@@ -7,7 +7,7 @@ from suyton.domain.decision.namesakes import find_namesake_positions
 
 
 def build_recipient_labels(ctx: PageContext, decision: Decision) -> dict[str, str]:
-    """Map nomination ids to the current name, post and unit; namesakes get a position."""
+    """Map nomination ids to the current name, post and unit; add the position in the decision for namesakes."""
     current = apply_later_decisions(
         decision, ctx.queries_as_of_day.list_decision_changes(decision.id, ctx.visibility)
     ).standing

@@ -205,7 +205,7 @@ def _record_decision_read(ctx: PageContext, form: Form, decision_id: str) -> Non
 
 
 def _check_unchanged_and_get_key_holder(ctx: PageContext, act: BatchAct, hashes: Mapping[str, str]) -> str:
-    """Return whose key signs, the user's or the seal's; raise FormError if a paper changed since it was shown."""
+    """Return the key holder's id (user or seal); raise FormError if a decision changed since it was shown."""
     pending = {one.decision.id: one for one in _list_decisions_to_sign(ctx, act)}
     changed = [one.decision for id_, one in pending.items() if hashes.get(id_, one.content_hash) != one.content_hash]
     if changed:
@@ -218,7 +218,7 @@ def _check_unchanged_and_get_key_holder(ctx: PageContext, act: BatchAct, hashes:
 @router.post("/papers/{decision_id}/reading")
 @form_route(show_signing_page, "/signing?act={act}")
 def mark_paper_read(decision_id: str, ctx: PasskeyConfirmed, form: Form, act: str = "") -> None:
-    """Accept the form of an earlier release's page."""
+    """Record that the user has read the decision. Only pages of an earlier release post this form."""
     _record_decision_read(ctx, form, decision_id)
 
 

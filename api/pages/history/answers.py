@@ -1,4 +1,4 @@
-"""Answers that a list of audit entries cannot give: how a case was voted on, who got the most, and what was altered."""
+"""Answers to audit questions that need more than a list of entries: case summaries, most awards, and tampering."""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -19,7 +19,7 @@ RANKS_SHOWN = 10
 
 
 class Topic(StrEnum):
-    """A question that is about no single action. It is the query parameter ``ask``."""
+    """An audit question that is not about one action: who got the most awards, or whether the log was altered."""
 
     MOST = "most"
     ALTERED = "altered"
@@ -27,6 +27,8 @@ class Topic(StrEnum):
 
 @dataclass(frozen=True)
 class CasesAnswer:
+    """The case summaries that answer an audit question."""
+
     summaries: tuple[CaseSummary, ...]
     has_more: bool
 
@@ -40,7 +42,7 @@ class LogStatus:
 
 
 def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
-    """Sum up the latest cases whose approval, vote, signature or award was asked about."""
+    """Load summaries of the latest matching cases for a question about their approval, vote, signature or award."""
     params = {name: value for name, value in ctx.query_params.items() if value}
     unit_id, name, action = params.get("unit_id", ""), params.get("honoured", ""), params.get("about", "")
     asks_only_names = "question" in params and not (action or "act" in params)
@@ -67,7 +69,7 @@ def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
 
 
 def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> tuple[str, ...]:
-    """List a decision's nominations; for a question about later decisions, only those that they name, if any."""
+    """List a decision's nomination ids; if the action is to cancel or correct, those of its later changes, if any."""
     if not chain.startswith("decision:"):
         return ()
     queries, decision_id = ctx.container.case_queries, chain.removeprefix("decision:")

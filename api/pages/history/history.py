@@ -127,7 +127,7 @@ def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:
 
 
 def _render_declined(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
-    """Offer the filters, filled in with all that was understood."""
+    """Render the page for a question that cannot be answered, with the filters that were understood filled in."""
     chosen = {"act": reading.filters.get("about", ""), **reading.filters}
     return ctx.render_page(
         "history_declined.html",
@@ -158,7 +158,7 @@ def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Respons
     partial(_render_topic, topic=Topic.ALTERED), lambda last_id: f"/history?ask=altered&checking={quote(last_id)}"
 )
 async def start_log_check(ctx: SignedIn, form: Form) -> str:
-    """Start a check, and return the id of the one before it, by which the page sees that a newer one has ended."""
+    """Start verifying the audit log. Return the previous check's id, so that the page can detect a newer result."""
     if not may_see_service_health(ctx.actor, ctx.now):
         raise HTTPException(404)
     last = (await run_in_threadpool(load_log_status, ctx)).last
@@ -323,7 +323,7 @@ class HistorySummary:
 
 
 def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
-    """Group the action's entries by who did it; None if it is the only filter or too many entries match."""
+    """Group the action's audit entries by who did it; None if there is no other filter or too many entries match."""
     action = params.get("about") or params.get("act", "")
     if params.get("about") == "voted":  # ballot papers belong to no case, so the cases' summaries answer this
         return None
@@ -340,7 +340,7 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
 
 
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
-    """Return who did the action. A clerk's entry of a signature counts for its signer only as a signature."""
+    """Return who did the action. A signature entered by a clerk counts as the signer's only for signing or approval."""
     entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
     if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer("", "", result_tag=entry.tag)

@@ -61,7 +61,7 @@ DATE_PARAMS = ("since", "until", "before")
 
 @dataclass(frozen=True)
 class QuestionReading:
-    """What a question asks for. It is answered only if every word is understood and one page has every filter."""
+    """A parsed audit question. It is answered only if every word is understood and one page has all its filters."""
 
     filters: Mapping[str, str]
     url: str

@@ -93,7 +93,7 @@ def _find_step(container: Container, bloc_id: str) -> TourStep | None:
 
 
 def _let_colleagues_act(container: Container, bloc_id: str) -> str:
-    """Return why they could not do their part; empty if they did."""
+    """Perform the other demo users' tasks until it is the visitor's turn; return why one failed, or ""."""
 
     def list_their_tasks() -> Iterator[Task]:
         done = set()

@@ -1,4 +1,4 @@
-"""Confirms the facts that the appraiser ticks or types in the form that passes a dossier."""
+"""Confirms the facts that the appraiser ticks or types in the appraisal form."""
 
 from starlette.concurrency import run_in_threadpool
 
@@ -58,7 +58,7 @@ def confirm_form_facts(
 
 
 def _check_still_offered(ctx: PageContext, case: NominationView, form: Form, code: str) -> None:
-    """Raise FormError if the dossier has moved since the page was shown, or the page would not offer this fact now."""
+    """Raise FormError if the case changed stage since the page was shown, or the form no longer asks for this fact."""
     seen = parse_count_or_none(form.get_text("seen")) or 0
     if moved := find_last_stage_change(one.entry for one in case.audit_entries if one.sequence > seen):
         raise FormError("case_moved", **ctx.format_entry_act_and_time(moved))

@@ -23,7 +23,7 @@ from suyton.domain.rules.terms import SubjectKind, Unproven
 def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
-    """Build the options. A pass despite unproven conditions needs a remark, for which no phrase is offered."""
+    """Build the appraisal form's options. Passing with unproven conditions needs a remark, and none is suggested."""
     papers = [FileField("appraisal", is_rare=True)]
     if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
         return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])

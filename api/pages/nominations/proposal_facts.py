@@ -43,6 +43,8 @@ EVIDENCE_PAPER = "evidence"
 
 @dataclass(frozen=True)
 class FactQuestions:
+    """The facts that the proposal form asks for, those already declared, and the verdict if all were confirmed."""
+
     codes: Sequence[str] = ()
     """The facts to ask for."""
     unconfirmed: Sequence[RecordedFact] = ()
@@ -135,7 +137,7 @@ def _build_field_error(ctx: PageContext, code: str, error: FactInvalid) -> FormE
 
 
 def add_declared_initiatives(candidature: Candidature, facts: Mapping[str, Fact]) -> Candidature:
-    """Add new initiatives to those that are ticked. If none is ticked, all count anyway."""
+    """Add newly declared initiatives to the candidature's selection, unless that is empty, which means all of them."""
     new = (fact.id for fact in facts.values() if isinstance(fact, Initiative) and candidature.initiatives)
     return replace(candidature, initiatives=tuple(dict.fromkeys((*candidature.initiatives, *new))))
 

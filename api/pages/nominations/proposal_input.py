@@ -176,7 +176,7 @@ def _read_day_if_valid(form: Form, field: str) -> date | None:
 
 
 def _read_own_merit(form: Form) -> str:
-    """Return the citation if the user changed it. The standard one keeps following the other fields."""
+    """Return the citation if the user edited it, else "", so that the standard one is derived from the other fields."""
     merit = normalize_merit(form.get_text("merit"))
     return "" if merit == form.get_text("standard_merit") else merit
 

@@ -110,7 +110,7 @@ def gather_award_requirements(
 
 
 def _list_subject_kinds_of_unit(unit_kind: UnitKind | None, offered: Iterable[SubjectKind]) -> tuple[SubjectKind, ...]:
-    """List the offered kinds as which a unit may be nominated itself; only a company can be an enterprise."""
+    """List the offered subject kinds under which the unit itself may be nominated; only a company is an enterprise."""
     kinds = tuple(one for one in offered if one not in NON_UNIT_SUBJECT_KINDS)
     is_collective = unit_kind not in {None, UnitKind.COMPANY} and SubjectKind.COLLECTIVE in kinds
     return (SubjectKind.COLLECTIVE,) if is_collective else kinds
@@ -134,7 +134,7 @@ def needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
 
 
 def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
-    """Identify the typed achievement as proposing would, since a movement has allowances of its own."""
+    """Return the case with the achievement id that proposing it would assign: a movement has its own allowances."""
     if not case.achievement_name:
         return case
     typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)

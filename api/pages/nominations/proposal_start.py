@@ -57,7 +57,7 @@ class Nominee:
 def render_proposal_start(
     ctx: PageContext, openings: Sequence[AwardOpening], build_form_url: Callable[[BlocRound | None, Candidature], str]
 ) -> Response:
-    """Ask the two questions and, once they are answered in the query, suggest awards."""
+    """Ask for whom and for what to propose; once the query parameters answer both, suggest awards."""
     unit_ids = list(dict.fromkeys(one.unit_id for one in openings))
     if not unit_ids:
         return ctx.render_page("nomination/openings.html", openings=openings)
@@ -155,7 +155,7 @@ def _suggest_awards(
 
 
 def _list_awards_awaiting_bloc(ctx: PageContext, openings: Sequence[AwardOpening], occasion: AwardOpening) -> list[str]:
-    """List the awards that the unit gets only through its bloc, if that takes no nominations for this year."""
+    """List the awards that must go through the unit's bloc; empty if the year's round accepts its nominations."""
     unit_id = occasion.unit_id
     if any(one.round and (one.unit_id, one.year) == (unit_id, occasion.year) for one in openings):
         return []

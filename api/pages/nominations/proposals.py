@@ -230,7 +230,7 @@ def _render_proposal_form(
 
 
 def _find_movement_summary(ctx: PageContext, candidature: Candidature) -> str:
-    """Word the unit's result in the named movement, if the unit itself is the nominee."""
+    """Format the unit's result in the candidature's movement; empty unless the unit itself is the nominee."""
     if candidature.kind is CommendationKind.MOVEMENT and not candidature.is_within_unit:
         with suppress(Unknown):
             movement = ctx.container.database.movements.get_movement(candidature.achievement_id)

@@ -135,7 +135,7 @@ class NominationView:
 
     @cached_property
     def history_topics(self) -> dict[str, str]:
-        """Name the fact or the officer that an entry of the history is about, by the entry's hash."""
+        """Map each history entry's hash to a description of the fact, or the name of the officer, that it is about."""
         facts, names = self.history.facts_by_id, self._ctx.name_lookup.names_by_account_id
         topics = {}
         for one in self.history.entries:
@@ -196,7 +196,7 @@ class NominationView:
 
     @property
     def own_tasks(self) -> list[Task]:
-        """The user's own tasks; those of the round only if they fall to the case's unit."""
+        """The user's tasks on this case; tasks on its round count only if they are the nominating unit's own work."""
         unit_id = self.nomination.unit_id
         return [
             task
@@ -207,7 +207,7 @@ class NominationView:
 
     @cached_property
     def awaits_own_verdict(self) -> bool:
-        """True if the user's first task here is the appraisal, for which the page puts the dossier first."""
+        """Whether the user's first task on this case is the appraisal; the page then shows the dossier first."""
         return any(one.act == NominationAct.PASS_APPRAISAL for one in self.own_tasks[:1])
 
     @cached_property
@@ -273,7 +273,7 @@ class NominationView:
         ).verdict
 
     def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
-        """Yield kind, parts and code of each fact with which the appraiser can settle a condition in place.
+        """Yield (kind, parts, code) for each missing fact of a condition that can be entered in the appraisal form.
 
         An award or an initiative needs its decision's details, so it is entered on the nominee's record.
         """
@@ -291,7 +291,7 @@ class NominationView:
 
     @property
     def facts_to_settle(self) -> dict[str, tuple[str, dict[str, str]]]:
-        """The kind and parts of each fact that the pass form asks for, by its code."""
+        """The kind and parts of each fact that the appraisal form asks for, by its code."""
         findings = self.findings_by_answer[Answer.CANNOT_TELL]
         return {code: (kind, parts) for one in findings for kind, parts, code in self.list_facts_to_settle(one)}
 
@@ -301,7 +301,7 @@ class NominationView:
 
     @property
     def findings_to_settle_on_record(self) -> list[FindingShown]:
-        """The unproven conditions for which the pass form has no field."""
+        """The unproven conditions that the appraisal form has no field for; their facts go on the nominee's record."""
         return [
             one
             for one in self.findings_by_answer[Answer.CANNOT_TELL]
@@ -323,7 +323,7 @@ class NominationView:
 
     @cached_property
     def summary(self) -> CaseSummary:
-        """The summary. Before the appraisal, its citation follows the ground that is nearest to being met today."""
+        """The case's summary. Until the appraisal, the citation is based on the ground that is closest to being met."""
         case, ctx = self.nomination, self._ctx
         summary = ctx.load_case_summaries([case])[case.id]
         if summary.merit or ctx.on or case.decision_id or Station.UNIT_DECISION in case.route or not self.eligibility:
@@ -352,7 +352,7 @@ class NominationView:
 
     @cached_property
     def allowances(self) -> list[AllowanceStatus]:
-        """Today's use of its allowances; nothing on a past day, or once the case has ended without an award."""
+        """The current use of the case's allowances; empty for a past day, or if the case ended without an award."""
         if self._ctx.on or self.nomination.stage not in {*LIVE_STAGES, NominationStage.IN_RECOVERY}:
             return []
         return list_case_allowances(self._ctx.container.database, self._ctx.visibility, self.nomination)

@@ -1,4 +1,4 @@
-"""The places that lead a bloc, for the pages of a round and of its nominations."""
+"""The awards reserved for a bloc's top-ranked units, for the pages of a round and of its nominations."""
 
 from dataclasses import dataclass
 
@@ -11,7 +11,7 @@ from suyton.domain.rules.rulebook import AwardRule, CandidateRule
 
 @dataclass(frozen=True)
 class AwardOfLeaders:
-    """An award that only the first places of a bloc can get."""
+    """An award that only a bloc's top-ranked units can get; `places` is the number of ranks that qualify."""
 
     award: AwardRule
     places: int

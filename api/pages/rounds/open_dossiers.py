@@ -1,4 +1,4 @@
-"""Warns a bloc of the returned dossiers that its vote would leave out, and asks for its reason."""
+"""Warns a bloc that its vote would leave out dossiers returned for changes, and asks for a reason to vote anyway."""
 
 from collections.abc import Sequence
 from functools import partial
@@ -30,7 +30,7 @@ def describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Seq
 
 
 def require_reason_to_go_on(ctx: PageContext, round_id: str, request: Request[Any]) -> None:
-    """Raise FormError if a vote needs a reason. The API only records it, so that older programs keep working."""
+    """Raise FormError if a vote would leave out returned dossiers without a reason. The JSON API requires none."""
     if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
         round_ = ctx.get_visible_round(round_id)
         if _list_open(ctx, round_, list_round_nominations(ctx, round_)):

@@ -181,7 +181,7 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
 
 
 def _list_cells_to_decide(round_: BlocRound, grid: ScoreGrid, form: Form) -> list[ScoreCell]:
-    """List the cells whose scores differ, and those added in the form. A correction of total scores lists all."""
+    """List the cells whose scores differ and those that the user added; all cells when correcting total scores."""
     if round_.stage is not RoundStage.SCORING and round_.table is None:
         return [*grid.cells_by_key.values()]
     keys = (*form.get_fields_with_prefix(PICK), form.get_text("more"))

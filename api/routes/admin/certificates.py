@@ -215,7 +215,7 @@ def list_certificate_authorities(caller: SignedIn, container: AppContainer, page
 async def upload_authority_or_crl(
     request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, acts: ActsDep
 ) -> Receipt:
-    """Upload a PEM, DER or PKCS#7 (`.p7b`) file, as the administrator. Each authority in it is entered by itself.
+    """Upload a PEM, DER or PKCS#7 (`.p7b`) file, as the administrator. Each authority in it is stored separately.
 
     A revocation list replaces the one with the same issuer, key, scope and kind (base or delta).
     """

@@ -54,7 +54,7 @@ class CertificateActs:
         return await self.dispatch_act(find_administered_province(actor, now), key, request)
 
     def remember_revocations(self, uploaded: Sequence[AuthorityPart]) -> None:
-        """Remember the entries of the lists in use, and of uploaded ones, which may be too old to come into use."""
+        """Store permanently the entries of the CRLs in use and of the uploaded ones, even if those are outdated."""
         trusted = self._load_trust()
         for part in uploaded:
             with self.store.open(part.file.sha256) as content:

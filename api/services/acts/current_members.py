@@ -1,4 +1,4 @@
-"""Adds today's members to the acts of a round or sitting, so that no vote opens with those of its beginning."""
+"""Adds the current members to the acts of a round or sitting, so that no vote opens with an outdated member list."""
 
 from dataclasses import dataclass, replace
 from datetime import date, datetime

@@ -127,7 +127,7 @@ class RequestEnricher:
     def _add_retention_or_forwarding_date(
         self, act: SentAct, request: DestroyDossier | RecordHigherDecision
     ) -> DestroyDossier | RecordHigherDecision:
-        """Add the day that bounds the act: the end of retention, or the date of the submission."""
+        """Add the end of retention to `DestroyDossier`, or the submission letter's date to `RecordHigherDecision`."""
         case: Nomination = self.sender.load_case(act)
         if isinstance(request, DestroyDossier):
             return replace(request, keep_until=get_retention_end_date(case, self.rulebooks))
@@ -136,7 +136,7 @@ class RequestEnricher:
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
     def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
-        """Add how the case began, and that day's national rules with the own rules that it began under."""
+        """Add how the case began and, outside a round, that day's national rules plus its original provincial rules."""
         case, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
@@ -244,7 +244,7 @@ class RequestEnricher:
     def _add_signer_wages_and_scan(
         self, decision: Decision, request: IssueOnPaper | CorrectEntry
     ) -> IssueOnPaper | CorrectEntry:
-        """Add who signed the sheet, their authority on that day, the base wages and the scan."""
+        """Add who signed the paper, their signing authority on that day, the base wages and the scan."""
         now = datetime.now(UTC)
         request.require_permission(decision, now)  # before revealing anything
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)

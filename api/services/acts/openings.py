@@ -209,7 +209,7 @@ class CaseOpener:
         return receipt
 
     def _complete_candidature(self, actor: Actor, candidature: Candidature, omitted: Collection[str]) -> Candidature:
-        """Fill in omitted fields, the recorded achievement and the attempt.
+        """Fill in omitted fields, the id of the matching achievement, and the attempt number.
 
         Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
@@ -273,7 +273,7 @@ class CaseOpener:
         return NominationCase(draft, rulebook.only([candidature.award_id]))
 
     def _check_nominee_record(self, draft: Nomination) -> Nomination:
-        """Check the draft against its nominee's record, and note if a merged unit keeps that."""
+        """Check the draft against the nominee's record; set ``merged_unit_id`` if a merged unit owns the record."""
         records = self._database.subject_records
         if draft.subject_id:
             draft = replace(draft, merged_unit_id=records.find_merged_unit_id(draft.subject_id, draft.record_unit_id))
@@ -282,7 +282,7 @@ class CaseOpener:
         return draft
 
     def _check_nominee(self, candidature: Candidature, rule: AwardRule, units: UnitHistories, now: datetime) -> None:
-        """Check the nominee's personal details, and that its own unit can have the award from this proposer."""
+        """Check the nominee's personal details, and that the proposer may propose this award in the nominee's unit."""
         today, home = to_local_date(now), units.get_history(candidature.record_unit_id)
         check_personal_details(candidature.subject_kind, candidature.birth, candidature.staff_number, today)
         if candidature.home_unit_id:

@@ -81,7 +81,7 @@ def fill_proposal_defaults(
 
 
 def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
-    """Return the fact ``round``: the year's round, open or not, of the unit's last bloc; or say that it has none."""
+    """Return an error message's values: the year's round id of the unit's latest bloc, or the variant ``no_bloc``."""
     years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
     latest = next(years, None)
     return {"round": build_round_id(latest.bloc_id, year)} if latest else {"variant": "no_bloc"}
@@ -90,7 +90,7 @@ def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
 def _fill_nominee(
     finder: NomineeFinder, candidature: Candidature, omitted: Collection[str], doubt_new_details: bool
 ) -> Candidature:
-    """Fill in the nominee's record. Older clients cannot answer about namesakes, so are asked only if several fit."""
+    """Link the candidature to its nominee's record. Older clients get PossibleNamesake only if several match."""
     if candidature.home_unit_id == candidature.unit_id:
         candidature = replace(candidature, home_unit_id="")
     if candidature.subject_id:

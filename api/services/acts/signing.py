@@ -171,7 +171,7 @@ class SigningActs:
         return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed, publish)))
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
-        """Raise EarlierSignatureInvalid before numbering: later the seal would fail, with no way to send it back."""
+        """Raise EarlierSignatureInvalid if the signature is now invalid. A numbered decision cannot be sent back."""
         if state.stage is not DecisionStage.SIGNED or state.signed_paper is None:
             return
         Number(actor).require_permission(state, datetime.now(UTC))

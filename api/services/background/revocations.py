@@ -1,4 +1,4 @@
-"""Remembers revocations, and keeps fetched lists and OCSP answers current where an administrator turned that on."""
+"""Stores certificate revocations permanently, and refreshes CRLs and OCSP responses if an administrator enabled it."""
 
 from contextlib import suppress
 from datetime import UTC, datetime
@@ -36,7 +36,7 @@ class RevocationRefresher(PeriodicTask):
             await self._fetcher.refresh_revocation_data(files, everything=everything)
 
     def _remember_revocations(self) -> None:
-        """Run also while nothing is fetched: the operator may overwrite a list in the trust folder at any time."""
+        """Store the known revocations, even if fetching is off: the operator may overwrite a CRL file at any time."""
         with suppress(ValueError, OSError):  # the service status names the unreadable file
             files = self._database.certificates.list_files()
             remember_revocations(self._trust.load_snapshot(), self._database.revocations, files)

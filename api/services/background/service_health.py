@@ -115,7 +115,7 @@ class ServiceHealth:
             TROUBLE.labels(kind).set(kind in found)
 
     async def check_temporal(self, polled_after: datetime | None = None) -> tuple[HealthProblem, ...]:
-        """Check Temporal and the workers. Beside a sound worker, others count only if they ``polled_after``."""
+        """Check Temporal and the workers. If one is healthy, ignore those that last polled before ``polled_after``."""
         if self._client is None:
             return (HealthProblem("engine_away"),)
         try:
@@ -183,7 +183,7 @@ class ServiceHealth:
         yield from self._check_jobs(Job.VERIFICATION)
 
     def check_backups(self) -> Iterator[HealthProblem]:
-        """Yield what is wrong with the backups. Readiness leaves it out: it is public, and users can work on."""
+        """Yield problems with the backups. The public readiness probe omits them, since they do not stop users."""
         yield from self._check_jobs(Job.BACKUP, Job.BACKUP_CHECK)
         last = self._database.jobs.find_last_backup_time()
         if last and last < datetime.now(UTC) - MAX_NIGHTLY_JOB_AGE:
@@ -283,7 +283,7 @@ class ServiceHealth:
 
 
 class AdministratorNotifier(PeriodicTask):
-    """Keeps a notice to the administrators for each problem of the backups and the nightly check, while it lasts."""
+    """Shows administrators a notice for each backup or audit log problem, until the problem is resolved."""
 
     name = "administrator_notices"
     pause_seconds = 60.0

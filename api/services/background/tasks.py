@@ -108,7 +108,7 @@ class DepartureWatch(PeriodicTask):
 
 
 class MemberWatch(PeriodicTask):
-    """Follows mergers and appointments, which can take effect without any act.
+    """Polls for mergers and appointments, which can take effect on a date without any act.
 
     It invites new members of a council to its coming sittings, and takes merged units off open ballots.
     """
@@ -255,7 +255,7 @@ class DraftTaskRefresher(PeriodicTask):
 
 
 class ExcessRefresher(PeriodicTask):
-    """Stores which cases are over an allowance, so that the auditor's pages judge only the latest changes."""
+    """Caches which cases exceed an allowance, so that the auditor's pages need to evaluate only recent changes."""
 
     name = "excesses"
     pause_seconds = 60.0

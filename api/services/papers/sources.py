@@ -100,7 +100,7 @@ class PaperSources:
     """Records who read a disciplinary measure."""
 
     def record_draft_download(self, draft: Decision, *, shows_version: bool = False) -> int:
-        """Record a copy that somebody may print and sign; return its version, or 0 for a past day's draft."""
+        """Record the download of a draft that may be printed and signed; return its version, or 0 for a past day."""
         if self.prints is None or self.case_queries.day is not None:
             return 0
         return self.prints.record_print(draft, datetime.now(UTC), shows_version=shows_version)

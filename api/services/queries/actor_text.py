@@ -28,7 +28,7 @@ class ActorFormatter:
         return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
 
     def format_name_and_capacity(self, sealed: SealedEntry) -> str:
-        """Say who did an act, in whose place, and on behalf of which unit or body."""
+        """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
         entry, by = sealed.entry, sealed.caused_by or sealed.entry
         absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
         besides = []

@@ -35,7 +35,7 @@ def list_award_suggestions(
     unit_kind: UnitKind | None,
     today: date,
 ) -> list[AwardSuggestion]:
-    """Suggest open awards for a candidature that has none yet, except those it is already proposed for."""
+    """Suggest the awards that are open to a nominee, except those for which the nominee is already proposed."""
     options = {
         rule.id: (replace(nominee, award_id=rule.id, round_id=opening.round.id if opening.round else ""), rule, opening)
         for opening in openings

@@ -62,7 +62,7 @@ def load_case_history(
 def _load_confirmations(
     database: Database, visibility: Visibility, case: Nomination, rulebook: Rulebook
 ) -> tuple[dict[str, Fact], list[SealedEntry]]:
-    """Load the facts that the case's conditions ask for or its dossier proves, and their entries until it ended.
+    """Load the nominee's facts that the award needs or the dossier proves, and their entries until the case ended.
 
     Disciplinary measures and holds are read only on the record, which logs its readers.
     """
@@ -107,7 +107,7 @@ def _list_decision_steps(
 
 
 def _drop_shown_signer(sealed: SealedEntry, signed_chains: set[str]) -> SealedEntry:
-    """Keep only the number of a signed cause. The signature has its own step, at another time than the award."""
+    """Remove the signer from an entry caused by a signature that is shown separately; keep the decision number."""
     cause = sealed.caused_by
     if cause is None or cause.chain not in signed_chains or cause.tag not in SIGNATURE_TAGS or not cause.number:
         return sealed

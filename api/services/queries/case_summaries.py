@@ -1,4 +1,4 @@
-"""Loads the summaries of cases as far as a reader may see them. The queries grow only with their sittings."""
+"""Loads case summaries, redacted for the reader. The number of queries grows only with the number of sittings."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -190,7 +190,7 @@ def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool 
 
 
 def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:
-    """Sum up a whole decision as a case's summary does its part of it."""
+    """Summarise a whole decision: its number, date, signer, total prize and later changes."""
     return AwardGrant(
         number=decision.number,
         decided_on=decision.dated_on,

@@ -67,7 +67,7 @@ def format_what_would_change_finding(wording: Wording, language: Language, chang
 
 
 def format_lacking_fact(wording: Wording, language: Language, change: str) -> str:
-    """Format a fact that a suggestion's past years lack. An earlier award may be missing itself, not just its proof."""
+    """Format a fact that a nominee still lacks for a suggested award. An attestation gets its own wording."""
     head, facts = parse_needed_fact_code(change)
     if head == "attestation":
         return wording.format_message(language, "lacking.attestation", **facts)

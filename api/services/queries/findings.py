@@ -1,4 +1,4 @@
-"""Loads what speaks against awards for a reader, who is logged if that reveals a disciplinary measure."""
+"""Loads the findings against granting an award, and logs the reader if a finding reveals a disciplinary measure."""
 
 from collections.abc import Collection, Iterable
 
@@ -23,7 +23,7 @@ def load_findings(
 
 
 def load_doubts(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
-    """List what the appraiser should know beside the verdict."""
+    """List the findings that the appraiser should see in addition to the eligibility verdict."""
     doubts = database.final_checks.list_doubts(case, reader.at)
     _log_reader(database, reader, case, doubts)
     return doubts

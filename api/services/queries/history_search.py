@@ -183,7 +183,6 @@ def _replace_dates_with_tokens(question: str) -> tuple[str, dict[str, str], list
 
 
 def _find_placed_periods(words: tuple[QuestionWord, ...], today: date, year: int) -> list[tuple[Period, range]]:
-    """Find the periods, each with the indexes of its words."""
     text = " ".join(one.letters for one in words)
     return [
         (one, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1))

@@ -98,7 +98,7 @@ def _list_awaited_tasks(queries: CaseQueries, visibility: Visibility, case: Stor
 
 
 def _list_item_tasks(case: BlocRound | Sitting) -> Iterator[Task]:
-    """Yield the secretary's step in a vote item by item, which is on no task list because it is done in the room."""
+    """Yield the secretary's next step in an item-by-item vote. It is done in the meeting, so no task list has it."""
     if isinstance(case, Sitting) and case.stage is SittingStage.VOTING and case.vote_by is VoteBy.ITEM_BY_ITEM:
         act = SittingAct.CLOSE_ITEM if items.find_open_item_vote(case) else SittingAct.OPEN_ITEM
         yield Task(case.chain, act, Role.COUNCIL_SECRETARY, case.council_id, case.stage_since)
@@ -178,7 +178,7 @@ def _asks_why_step_is_skipped(error: errors.DomainError) -> bool:
 
 
 def _is_vote_over(database: Database, visibility: Visibility, chain: str, stage: str, steps: list[NextStep]) -> bool:
-    """Return whether a case that was refused at this stage of voting waits only for the count, or has it by now."""
+    """Return whether the reader can see that voting has ended: no step is awaited, or the case has left ``stage``."""
     with suppress(errors.Unknown):
         if chain.startswith(("nomination:", "round:", "sitting:")) and may_read_case(database, visibility, chain):
             case = database.case_queries.get_case(chain)

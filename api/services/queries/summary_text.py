@@ -58,7 +58,7 @@ def format_status(
     is_own: bool,
     is_off_ballot: bool,
 ) -> str:
-    """Say where a case is: its stage, unless a hold, a missed ballot or a signature says more."""
+    """Format a case's status: its stage, unless it is on hold, missed the ballot, or is signed but not issued."""
     label, reader = partial(wording.get_label, language), "unit" if is_own else "office"
     if case.is_held and not case.is_closed:
         return label(f"outcome.{reader}", "held" if case.open_holds else "hold_confirmed")

@@ -1,4 +1,4 @@
-"""Repairs every case, waits until nothing is owed, and looks again."""
+"""Repairs every case, waits for pending messages and vote counts, and then checks the cases again."""
 
 import asyncio
 from dataclasses import dataclass
@@ -25,7 +25,7 @@ class RepairReport:
 
 
 def list_owed(database: Database) -> tuple[CaseGap, ...]:
-    """List the cases with undelivered messages, which `registered` counts, and the votes that await only their count."""
+    """List the cases with undelivered messages (their number is in `registered`), and those whose vote count is due."""
     progress = database.progress
     return (
         *(CaseGap(one.sender, Gap.UNHEARD, one.count) for one in database.messages.list_backlogs()),
@@ -58,7 +58,7 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
 
 
 async def wait_until_nothing_is_owed(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:
-    """Deliver messages until none waits and no count is due; return what has stalled instead."""
+    """Deliver messages until none is pending and no vote count is due; if some cases stall, return those."""
     relay = MessageRelay(database.messages, repairs)
     since: dict[CaseGap, float] = {}
     while owed := await run_in_threadpool(list_owed, database):

@@ -19,13 +19,13 @@ from workflows.base.ids import is_workflow_case_chain
 async def list_cases_with_unknown_act(
     queries: CaseQueries, client: Client, since: datetime, until: datetime
 ) -> list[str]:
-    """List the cases whose last act in this period their latest run does not know. An earlier run may have done it."""
+    """List the cases whose last act in this period is unknown to their latest workflow run; an earlier may know it."""
     entries = await run_in_threadpool(_list_last_user_acts, queries, since, until)
     return [one.chain for one in entries if not await _is_known_to_temporal(client, one)]
 
 
 def _list_last_user_acts(queries: CaseQueries, since: datetime, until: datetime) -> list[Entry]:
-    """List each case's last audit entry if a user made it. Temporal repeats a signal or a timer by itself."""
+    """List each case's last audit entry if a user made it. Temporal itself retries acts caused by signals or timers."""
     last: dict[str, Entry] = {}
     for one in iterate_all_items(partial(queries.list_audit_entries, HistoryFilter(since=since, before=until))):
         if is_workflow_case_chain(one.entry.chain):

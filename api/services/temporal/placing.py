@@ -22,12 +22,12 @@ log = logging.getLogger("suyton.acts")
 
 
 async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
-    """Hold back an act until the messages that it depends on are taken; return False if that stalls."""
+    """Wait until workflows have processed the messages that an act depends on; return False if they stall."""
     return await _poll_until_zero(count_pending, STALLED_SECONDS)
 
 
 async def wait_for_effects(count_pending: Callable[[], int]) -> None:
-    """Hold back the receipt of a stored act until its effects can be read. A failure here must not lose the receipt."""
+    """Wait until a recorded act's effects are readable. Database errors are only logged, so as to keep the receipt."""
     try:
         await _poll_until_zero(count_pending, RECEIPT_STALLED_SECONDS)
     except SQLAlchemyError as error:

@@ -64,7 +64,7 @@ class Reconciler(PeriodicTask):
 
     @property
     def cases_left(self) -> int:
-        """Count the cases left to reconcile; 0 until a check has confirmed a gap, because listings lag."""
+        """The number of cases left to reconcile; 0 until a mismatch is confirmed, because Temporal's listings lag."""
         return len(self._suspects) - len(self._stuck) if self._has_found_gap else 0
 
     @property
@@ -116,7 +116,7 @@ class Reconciler(PeriodicTask):
         return sorted(differing, key=lambda chain: (chain.startswith("nomination:"), chain))
 
     async def _reconcile_suspects(self) -> bool:
-        """Return whether a gap was closed."""
+        """Reconcile the cases suspected of being out of sync, and return whether any was repaired."""
         chains, closed = list(self._suspects), list[bool]()
         for start in range(0, len(chains), CASES_AT_ONCE):
             closed += await asyncio.gather(*map(self._reconcile_case, chains[start : start + CASES_AT_ONCE]))
@@ -124,7 +124,7 @@ class Reconciler(PeriodicTask):
         return any(closed)
 
     async def _reconcile_case(self, chain: str) -> bool:
-        """Return whether it had a gap that is now closed. An outage ends the whole pass."""
+        """Reconcile one case, and return whether it was repaired. Re-raise Temporal and database errors."""
         try:
             with translate_temporal_errors():
                 found = left = await self._repairs.reconcile(chain)

@@ -101,7 +101,7 @@ class CaseGap:
 
 
 class Obstacle(Enum):
-    """Whether the cause of a failed act is gone, about to go, or lasting."""
+    """Whether the cause of a failed act has cleared, will clear soon, or is permanent."""
 
     GONE = auto()
     """The act may be sent again at once."""
@@ -161,7 +161,7 @@ class WorkflowRepairer:
         )
 
     async def _are_rules_lost(self, case_gap: CaseGap) -> bool:
-        """Return whether the database lacks the rules in the input of the inspected run."""
+        """Return whether the workflow run's input refers to rules that are missing from the database."""
         handle = self._client.get_workflow_handle(case_gap.chain, run_id=case_gap.run_id)
         try:
             started = await anext(handle.fetch_history_events(page_size=1, rpc_timeout=RPC_LIMIT))
@@ -231,7 +231,7 @@ class WorkflowRepairer:
         return Obstacle.LASTING
 
     async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
-        """Tell whether a refusal's cause is gone, going or lasting; a restored workflow may refuse on stale state."""
+        """Classify a refusal's cause as cleared, clearing or permanent; a restored workflow may have stale state."""
         if isinstance(refusal, Unavailable):
             # Temporal may have repeated an old result, so a retry may succeed.
             return Obstacle.GONE
@@ -271,7 +271,7 @@ class WorkflowRepairer:
         return found is None or found.gap in REPAIRABLE_GAPS
 
     async def restart_lost_draft(self, chain: str) -> None:
-        """Restart the lost decision from which a nomination may be asking to be struck out."""
+        """Restart the missing workflow of the draft decision that lists this nomination, which may want to leave it."""
         if chain.startswith("nomination:") and not await self._is_case_closed(chain):
             nomination = await run_in_threadpool(self._queries.get_nomination, chain.partition(":")[2])
             if nomination.stage is NominationStage.IN_SIGNING:
@@ -282,14 +282,14 @@ class WorkflowRepairer:
         return standing.is_closed
 
     async def reconcile(self, chain: str) -> CaseGap | None:
-        """Close a case's gap if that needs no decision, and return the gap that was found."""
+        """Repair a mismatch between a case and its workflow unless it needs an operator; return the mismatch found."""
         found = await self.find_sync_gap(chain)
         if found is not None and found.gap in REPAIRABLE_GAPS:
             await self.close_gap(found)
         return found
 
     async def close_gap(self, found: CaseGap) -> None:
-        """Signal a run that is behind, and restart any other. This voids no ballot."""
+        """Signal a workflow that is behind the database to catch up; restart it for any other gap. Void no ballot."""
         if found.gap is not Gap.BEHIND:
             await self.restart_workflows([found])
             return

@@ -59,7 +59,7 @@ class SentAct:
 
     @property
     def id(self) -> str:
-        """The act's key in the audit log. For a workflow it must fit an update id, also if it contains a case's id."""
+        """The act's key in the audit log; for a case with a workflow, shortened to fit a Temporal update id."""
         id_ = build_update_id(self.request.actor.account_id, self.key)
         return shorten_id(id_, MAX_ACT_ID_BYTES) if is_workflow_case_chain(self.chain) else id_
 
@@ -95,7 +95,7 @@ class ActSender:
         return self._queries.get_case(sent_act.chain)
 
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
-        """Wait until the messages of a new act's case are taken, and those for the nominations that it names.
+        """Wait until the pending messages of a new act's case, and of the nominations that it names, are processed.
 
         Returns True if it waited and all were taken. Raises Unsettled if the caller's roles changed meanwhile, so that
         the request is authorised again.
@@ -163,7 +163,7 @@ class ActSender:
         raise errors.TemporalUnavailable()
 
     async def _find_confirmed_receipt(self, sent_act: SentAct) -> Receipt | None:
-        """Return the act's receipt if later entries exist, which proves its workflow knows it."""
+        """Return the act's receipt if later audit entries exist, which proves that the workflow processed the act."""
         done = await self.find_receipt_async(sent_act)
         if done is None:
             return None

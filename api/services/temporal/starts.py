@@ -117,7 +117,7 @@ class StartOptionsBuilder:
         )
 
     async def recheck_attributes(self, *, are_new: bool) -> None:
-        """Check again before many starts, because a run never gains an attribute later. Wait for new ones."""
+        """Check again which search attributes exist, as a run never gains one later. If ``are_new``, wait for them."""
         until = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
         if are_new:
             self._known.clear()

@@ -70,7 +70,7 @@ class RunningCaseUpgrade:
         log.info("upgrade.finished", extra={"cases": len(chains), "restarted": self._restarted})
 
     async def _fetch_histories(self, chains: Sequence[str]) -> AsyncIterator[WorkflowHistory]:
-        """Yield the history of each run. A missing run is started: the last attempt may have only ended the old one."""
+        """Yield each case's workflow history. Start a missing run, which an interrupted upgrade may have terminated."""
         for number, chain in enumerate(chains):
             if number % PROGRESS_EVERY_CASES == 0:
                 log.info("upgrade.checking", extra={"checked": number, "cases": len(chains)})
@@ -90,7 +90,7 @@ class RunningCaseUpgrade:
         return ""
 
     async def _is_readable(self, started: HistoryEvent) -> bool:
-        """Raise PayloadUnreadable for a wrong key file, which must not make every run look as if it could not replay."""
+        """Return whether the run's input decodes, which needs its rules. A wrong key raises PayloadUnreadable."""
         with suppress(RulesMissingFromDatabase):  # `suyton repair` reports it
             if codec := self._client.data_converter.payload_codec:
                 await codec.decode(started.workflow_execution_started_event_attributes.input.payloads)

@@ -135,7 +135,7 @@ def _flatten(document: Any, number: int) -> Any:
 
 
 def _flatten_and_crop(document: Any, number: int) -> Any:
-    """Return a page of our own without its margins, which enlarges the text."""
+    """Return the page of a generated PDF, flattened and with its margins cropped, which enlarges the text."""
     with closing(_flatten(document, number)) as page:
         bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
         left, bottom, right, top = page.get_mediabox()

@@ -23,7 +23,7 @@ _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 @contextmanager
 def _convert_file_errors() -> Iterator[None]:
-    """Report a full disk, or a folder that does not answer, as a bucket's outage is reported."""
+    """Convert an OSError to StoreFull if the disk is full, and else to StoreUnavailable."""
     try:
         yield
     except ConnectionError:  # of the stream that is being stored

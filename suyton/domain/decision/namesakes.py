@@ -21,7 +21,7 @@ class Namesake:
 
 
 def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Recipient] = ()) -> dict[str, int]:
-    """Map the nomination of each namesake in ``printed`` to its place in the list of its kind.
+    """Map each namesake's nomination id to their position, from 1, among the printed recipients of their kind.
 
     ``renamed`` are the same recipients after corrections, which can also make two names alike.
     """

@@ -27,7 +27,7 @@ ACT_ON_ANNULMENT = {
 
 
 def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
-    """Yield what follows from an act of the decision, in order."""
+    """Yield, in order, the signals that an act on the decision sends to its nominations."""
     decision = change.after
     match change.act:
         case DecisionAct.DRAFT:
@@ -45,7 +45,7 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
 
 
 def build_release_act(decision: Decision, key: str) -> ListAct:
-    """Build the act that frees a nomination that the draft has struck out at its own request.
+    """Build the act that releases a nomination from the draft, after the nomination asked to be struck out.
 
     The withdrawal or hold that asked for it normally takes its place. It applies only if that act was lost.
     """

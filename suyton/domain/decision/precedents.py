@@ -1,4 +1,4 @@
-"""What went before a draft, outside its nominations' own states: earlier signers, the votes, and the nominee's end."""
+"""Unusual facts about a draft's nominations: earlier signers' reasons, corrected scores, casting votes, ended units."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -21,7 +21,7 @@ PRECEDENT_TAGS = frozenset({*_SIGNER_KINDS, SCORES_CORRECTED, TIE_BROKEN, COUNCI
 
 
 def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
-    """List the chains of the case's round, its sitting, and the drafts that it has left."""
+    """List the audit chains of the nomination's round, its sitting, and the drafts that it has left."""
     drafts = (one.facts.get("source", "") for one in entries if one.tag in LEFT_DRAFT_TAGS)
     chains = (case.round_id and f"round:{case.round_id}", case.sitting_id and f"sitting:{case.sitting_id}", *drafts)
     return [*filter(None, dict.fromkeys(chains))]
@@ -30,7 +30,7 @@ def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
 def list_earlier_acts(
     case: Nomination, own: Sequence[Entry], sources: Mapping[str, Sequence[Entry]]
 ) -> Iterator[UnusualFact]:
-    """Yield what earlier signers said of the case, the corrections of its bloc's scores, and a casting vote for it."""
+    """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote."""
     reasons = {(one.facts.get("source"), one.reason) for one in own if one.tag in LEFT_DRAFT_TAGS}
     for entry in (one for chain in list_source_chains(case, own) for one in sources.get(chain, ())):
         if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in reasons:
@@ -44,7 +44,7 @@ def list_earlier_acts(
 def list_nominee_facts(
     case: Nomination, signer_name: str, sitting: Sitting | None, units: UnitHistories, today: date
 ) -> Iterator[UnusualFact]:
-    """Yield that a nominated unit has ended, or that a person has the name of the signer or of one who voted."""
+    """Yield warnings that the nominated unit has ended, or that the nominee has the signer's or a voter's name."""
     if ended_on := units.map_endings([case.honoured_id], today).get(case.honoured_id):
         yield UnusualFact(UnusualKind.NOMINEE_ENDED, f"{ended_on:%d/%m/%Y}")
     if _has_name(case, signer_name):

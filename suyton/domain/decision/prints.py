@@ -140,7 +140,7 @@ def list_changes_since_print(printed: PrintContent, current: PrintContent) -> It
 
 
 def with_undeducted_prizes_as_printed(entered: Decision, printed: Print) -> Decision:
-    """Keep a full prize that the signed sheet states, although another title of that day has paid its nominee since."""
+    """Undo the deduction for other titles of the same day from each prize that the signed sheet states in full."""
     on_sheet = {one.nomination_id: one.prize_vnd for one in printed.content.names}
     in_full = (deduct_prize_already_paid(one, 0) for one in entered.recipients)
     pairs = zip(in_full, entered.recipients, strict=True)
@@ -214,7 +214,7 @@ def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> i
 
 
 def choose_print_version(entered_version: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
-    """Return the version that a sheet is compared with; None means the last print.
+    """Return the version of the print with which a signed sheet is compared; None means the last print.
 
     A sheet that shows no version may be any copy of the draft, so it is compared with the first.
     Raises ScanOfOtherPrint if the clerk names one version and the scan shows another.

@@ -59,7 +59,7 @@ class RevocationSource:
 
 @dataclass(frozen=True)
 class SeenRevocations:
-    """The revocations that one list or OCSP response was the first to bring. They are never deleted."""
+    """The certificate revocations first seen in one CRL or OCSP response. They are never deleted."""
 
     id: str
     signer: str

@@ -1,1 +1,1 @@
-"""The final check of an award: what repeats another and is refused, and what is only shown to the signer."""
+"""The final check of an award: it refuses a repeated award, and warns the signer of lesser doubts."""

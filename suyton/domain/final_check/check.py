@@ -42,7 +42,7 @@ from suyton.domain.rules.terms import GeneralRuleId, Measure
 
 @dataclass(frozen=True)
 class SameDayPrizes:
-    """What the nominee's titles of one year and one day pay together, this one included, and the highest prize."""
+    """The total, highest and own prize among a nominee's titles for one year that are granted on the same day."""
 
     paid_vnd: int = 0
     highest_vnd: int = 0
@@ -105,7 +105,7 @@ class FinalCheck:
 
     @property
     def nominee(self) -> Subject:
-        """Return the record that the case names, as it stands now."""
+        """Return the current version of the nominee's record."""
         stored = (one for one in self.evidence.records.records if one.id == self.case.honoured_id)
         return next(stored, appraisal.build_nomination_subject(self.case))
 
@@ -115,7 +115,7 @@ class FinalCheck:
         return [*held, *self.evidence.rivals, *prize]
 
     def check_may_reach(self, step: Progress) -> None:
-        """Raise unless the case may take this step. Only an award that was granted stops a proposal.
+        """Raise if a repeat or an allowance bars the case from ``step``. Only granted repeats bar a proposal.
 
         Raises:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
@@ -133,7 +133,7 @@ class FinalCheck:
         check_within_allowances(self.case, self.evidence.uses)
 
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
-        """List what speaks against the award: repeats that have ``reached`` this far, and unmet conditions."""
+        """List the findings against the award: repeats at or past the step ``reached``, unmet conditions and doubts."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
         return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_doubts(at))))
 

@@ -1,4 +1,4 @@
-"""Doubts: what a signer should know of a nominee, although it refuses nothing."""
+"""Doubts: warnings about a nominee that the signer sees, but that do not block the award."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -30,7 +30,7 @@ def reveals_discipline(finding: Finding) -> bool:
 def list_holds_and_measures(
     case: Nomination, facts: tuple[RecordedFact, ...], cases: tuple[Nomination, ...], at: datetime
 ) -> Iterator[Finding]:
-    """Yield a person's holds and disciplinary measures, confirmed or not, that were known and stood at that time."""
+    """Yield warnings of a person's holds and disciplinary measures, confirmed or not, known and in force at ``at``."""
     day = to_local_date(at)
     for other in cases:
         # A hold cannot be concluded once its case has ended, so it then concerns no later year.
@@ -57,7 +57,7 @@ def list_holds_and_measures(
 def list_related_awards(
     case: Nomination, record: SubjectRecord, cases: tuple[Nomination, ...], rulebook: Rulebook | None
 ) -> Iterator[Finding]:
-    """Yield the nominee's awards and cases that may be for the same thing, although nothing proves it."""
+    """Yield warnings of the nominee's other awards and cases that may reward the same achievement."""
     for name in dict.fromkeys(list_similar_deeds(case, record, cases)):
         yield build_doubt("repeat.similar", achievement=name)
     for other in list_cancelled_alike(case, cases):
@@ -109,7 +109,7 @@ def list_cancelled_alike(case: Nomination, cases: Iterable[Nomination]) -> Itera
 
 
 def list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Honour]:
-    """Yield the imported or declared awards that may be for the case's deed. A list seldom says for what they were."""
+    """Yield the imported or declared awards that name no achievement, and so may be for this case's achievement."""
     honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
     for one in honours if case.achievement_id else ():
         is_unnamed = not (one.cancelled or one.nomination_id or one.achievement_id)

@@ -1,4 +1,4 @@
-"""What would speak against a case if somebody of the same name were its nominee."""
+"""Warnings about people of the same name as a nominee, who may be the same person and already rewarded."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -39,12 +39,12 @@ class NamesakeEvidence:
 
 
 def is_worth_comparing(case: Nomination, resemblance: Resemblance) -> bool:
-    """Return whether a namesake counts at all. Another spelling is suspect only beside a single deed."""
+    """Return whether to check a namesake. One whose name is spelt differently is checked only for a sudden deed."""
     return resemblance > Resemblance.SPELLING or case.kind is CommendationKind.SUDDEN
 
 
 def may_repeat_namesake(case: Nomination, resemblance: Resemblance) -> bool:
-    """Return whether such a namesake's awards can matter. Thousands are rewarded for each year's merit."""
+    """Return whether the namesake has the same details, or the case is for a named achievement or once-only award."""
     return resemblance is Resemblance.DETAILS or bool(case.achievement_id) or case.is_once_only
 
 
@@ -58,7 +58,7 @@ def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook
 def judge_namesake(
     case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None, at: datetime
 ) -> Iterator[Finding]:
-    """Yield what would speak against the case if the namesake were its nominee.
+    """Yield the warnings that would apply to the case if the namesake were its nominee.
 
     Names repeat across a province, so the same year's merit counts only for a namesake with the same details.
     """
@@ -87,7 +87,7 @@ def judge_namesake(
 def list_renaming_doubts(
     case: Nomination, namesakes: tuple[NamesakeEvidence, ...], rulebook: Rulebook | None, *, is_name_taken: bool
 ) -> Iterator[Finding]:
-    """Yield what speaks against a correction of the name. ``namesakes`` are those of the new name."""
+    """Yield the warnings about correcting a recipient's name. ``namesakes`` are the people who have the new name."""
     if is_name_taken:
         yield build_doubt(f"{NAMESAKE}.corrected_name")
     for namesake in namesakes:
@@ -117,7 +117,7 @@ def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repea
 
 
 def _are_dates_near(case: Nomination, other: Nomination) -> bool:
-    """Return whether two units may mean one deed by these dates. A deed without dates may have any."""
+    """Return whether two cases' periods are close enough to be one deed. A case without dates covers its whole year."""
     (first, last), (other_first, other_last) = case.period.days, other.period.days
     return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
 

@@ -1,4 +1,4 @@
-"""Repeats: the awards and other cases of a nominee, beside which a case would reward them twice."""
+"""Repeats: a nominee's awards and other cases that reward the same thing as this case."""
 
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
@@ -42,7 +42,7 @@ RESERVED = frozenset({Repeated.ACHIEVEMENT, Repeated.YEAR, Repeated.AWARD})
 
 @dataclass(frozen=True)
 class Repeat:
-    """An award or another case of the nominee, beside which this case would reward them twice."""
+    """An award or another case of the nominee that rewards the same thing as this case."""
 
     what: Repeated
     progress: Progress
@@ -73,7 +73,7 @@ def may_repeat_an_award(case: Nomination) -> bool:
 
 
 def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
-    """Yield the nominee's other cases that need what this one needs, whether or not they have reserved it yet."""
+    """Yield the nominee's other cases that claim the same achievement, year or award, reserved yet or not."""
     own = set(list_claim_keys(case, [""]))
     for other in nominee_cases:
         if other.id != case.id:
@@ -83,14 +83,14 @@ def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> I
 
 
 def claims_the_same(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
-    """Return whether a case of this period, which has the same claim key, needs the same thing."""
+    """Return whether another case with the same claim key and this ``period`` conflicts with the case's reservation."""
     return not map_reservations(case)[what].is_separate_from(period)
 
 
 def advise_on_repeated_achievement(
     case: Nomination, repeats: Collection[Repeat], movements: Iterable[Movement]
 ) -> dict[str, str]:
-    """Return the variant and facts of a proposal's refusal, which say how to propose another achievement of this name."""
+    """Return the message variant and facts that tell a refused proposer how to propose another deed of this name."""
     if any(one.what is not Repeated.ACHIEVEMENT and one.progress is Progress.GRANTED for one in repeats):
         return {"variant": "proposed"}  # another achievement would be refused too
     if case.kind is not CommendationKind.MOVEMENT:

@@ -14,7 +14,7 @@ _GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
 
 
 def check_movement_identified(candidature: Candidature, movements: Collection[Movement]) -> None:
-    """Check a proposal, for an award that is given for movements, against the movements of its province.
+    """Check that a proposal names the province's movement that it is for, with the right type and dates.
 
     A movement that was never entered here, such as a national one, may be named freely unless it could be one that was.
 
@@ -35,7 +35,7 @@ def check_movement_identified(candidature: Candidature, movements: Collection[Mo
 
 
 def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
-    """Return whether the name is similar, whatever the dates, or another name would escape a limit of that time."""
+    """Return whether the proposal has a name like the movement's, or is in its period and would escape its limits."""
     is_limited = limits_award(movement, candidature.award_id)
     lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
     is_of_its_time = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
@@ -43,7 +43,7 @@ def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
 
 
 def is_renamed_by(movement: Movement, case: Nomination, movement_ids: Container[str]) -> bool:
-    """Return whether a case for none of the entered movements seems to be for this one, by its name and dates."""
+    """Return whether a case that names no entered movement seems, by its name and dates, to be for ``movement``."""
     is_unidentified = case.kind is CommendationKind.MOVEMENT and case.achievement_id not in movement_ids
     is_similar = is_unidentified and has_similar_name(movement, case.achievement_id)
     return is_similar and overlaps_movement(movement, *get_stated_period(case))

@@ -42,7 +42,7 @@ HOLDING_STAGES = {
 
 @dataclass(frozen=True)
 class AllowanceClaim:
-    """The fields of a nomination that decide which places it holds."""
+    """The fields of a nomination that decide which allowances it counts against."""
 
     id: str
     province_id: str
@@ -86,7 +86,7 @@ class AllowanceClaim:
 
 @dataclass(frozen=True)
 class Pool:
-    """The cases that share an allowance's places. An empty field does not narrow them."""
+    """The set of cases that count against one allowance, given as a filter. An empty field matches every case."""
 
     allowance: Allowance
     province_id: str
@@ -97,23 +97,24 @@ class Pool:
     sitting_id: str = ""
 
     def includes(self, claim: AllowanceClaim) -> bool:
-        """Return whether the case is in the pool's scope, for whichever award."""
+        """Return whether the case matches the filter, whatever its award and stage."""
         names = ("province_id", "year", "movement_id", "unit_id", "round_id", "sitting_id")
         return all(getattr(self, name) in {"", 0, getattr(claim, name)} for name in names)
 
     @property
     def counts_outside_awards(self) -> bool:
-        """True if awards that were decided outside this service count. Their movement, round or sitting is unknown."""
+        """True if awards decided outside this service count too. Their movement, round and sitting are unknown."""
         return bool(self.year)
 
     def is_held_by(self, claim: AllowanceClaim) -> bool:
+        """Return whether the case counts against this allowance now."""
         rule = self.allowance
         is_counted = claim.award_id == rule.award_id and rule.counts(claim.kind, claim.subject_kind, claim.ground_id)
         return is_counted and self.includes(claim) and claim.has_reached(rule.milestone)
 
 
 def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
-    """Return the pool in which the case needs a place, or None if the allowance does not apply to it."""
+    """Return the set of cases with which this case shares the allowance, or None if the allowance does not apply."""
     if not allowance.counts(claim.kind, claim.subject_kind, claim.ground_id):
         return None
     province, unit = claim.province_id, claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
@@ -134,7 +135,7 @@ def count_award_nominees(
     *,
     at_most: bool = False,
 ) -> int:
-    """Count the base of a share of ``award_nominees``; with ``at_most``, the largest that it can ever have been.
+    """Count the nominees that an ``award_nominees`` share is based on; with ``at_most``, the highest possible count.
 
     ``holder_ids`` are the records that have one of the two awards without a case here. Records that ``person_ids`` maps
     to one id count once.
@@ -168,12 +169,12 @@ class AllowanceUse:
         return frozenset(self.holder_ids[max(self.size - self.taken_outside, 0) :])
 
     def lacks_place_for(self, nomination_id: str) -> bool:
-        """Return whether the case is over the allowance, or would be if it took a place now."""
+        """Return whether the case is over the allowance, or would be if it were counted now."""
         return nomination_id in self.excess_ids if nomination_id in self.holder_ids else self.used >= self.size
 
 
 def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
-    """Return whether no reason can excuse the case. One can after a complaint about its bloc's vote was upheld."""
+    """Return whether exceeding the allowance is refused even with a reason. An upheld complaint lifts a bloc's."""
     has_fresh_ballot = any(one.upheld and one.about == NominationStage.NOT_ACCLAIMED for one in case.complaints)
     return allowance.if_exceeded is IfExceeded.REFUSE and not (
         allowance.per is AllowanceScope.BLOC and has_fresh_ballot
@@ -181,7 +182,7 @@ def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
 
 
 def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
-    """Return whether the case may be over the allowance. Its unit's reason serves only for places that it takes."""
+    """Return whether the case has a reason to exceed the allowance. A unit's counts only for allowances at proposal."""
     reason = case.allowance_reason
     if reason is None or is_excess_refused(allowance, case):
         return False
@@ -189,7 +190,7 @@ def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
 
 
 def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> None:
-    """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case lacks a place and has no reason that serves."""
+    """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case exceeds an allowance without a valid reason."""
     binding = (one for one in uses if one.pool.allowance.is_binding)
     unjustified = [
         one for one in binding if one.lacks_place_for(case.id) and not is_excess_justified(one.pool.allowance, case)
@@ -212,7 +213,7 @@ _COMPLAINT_ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_COMPLAINT)
 
 
 def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools: Sequence[Pool]) -> Iterator[Pool]:
-    """Yield the pools in which the case needs a place, or a reason, for a user's step to be accepted."""
+    """Yield the pools whose allowances must be checked before a user's step on the case is accepted."""
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
     after = step.state

@@ -1,4 +1,4 @@
-"""Results from paper that were annulled. The nomination records that; the stored tally stays as it was entered."""
+"""Shows annulled results of votes on paper. The nomination records the annulment; the stored tally is unchanged."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -22,7 +22,7 @@ ANNULMENT_HISTORY_TAGS = frozenset({*_RESULT_TAGS, *_ANNULMENT_TAGS, *list_audit
 def mark_annulled_lines(
     tally: Tally, counts: PaperCounts, voters_chain: str, entries_by_chain: Mapping[str, Sequence[Entry]]
 ) -> Tally:
-    """Return the tally of a round or sitting as it is shown, given the entries of its nominations."""
+    """Return a round's or sitting's tally with annulled results marked, from its nominations' audit entries."""
 
     def mark_line(line: TallyLine) -> TallyLine:
         is_annulled = (

@@ -114,7 +114,7 @@ def judge_nomination_eligibility(
 
 
 def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetime) -> Judgement:
-    """Judge for a reader from whom the record is hidden: keep only what fails whatever the record says."""
+    """Judge eligibility for a user who may not read the record: keep only the failures that do not depend on it."""
     empty = SubjectRecord(
         nomination.honoured_id, nomination.subject_kind, nomination.subject_name, nomination.record_unit_id
     )

@@ -114,7 +114,7 @@ class Candidature:
         return first, self.achieved_to or date(self.year, 12, 31)
 
     def is_for_other_period(self, stored: Nomination) -> bool:
-        """Return whether a case that has this id rewards another period of the movement. A withdrawn one is reused."""
+        """Return whether the stored, unwithdrawn case with this id is for a separate period of the achievement."""
         is_separate = AchievementPeriod(self.kind, self.year, *self.achievement_period).is_separate_from(stored.period)
         return is_separate and not self.round_id and stored.stage is not NominationStage.WITHDRAWN
 
@@ -217,7 +217,7 @@ def has_merit_year_just_begun(kind: CommendationKind, last_day: date, today: dat
 
 
 def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, today: date) -> None:
-    """Check that the year is not chosen freely, since it decides which allowance the case uses.
+    """Check that the year matches the achievement's dates, since the year decides which allowance the case uses.
 
     Raises:
         YearContradictsDates: the merit, deed or movement ended in another year.
@@ -234,7 +234,7 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
 
 
 def find_contradicting_year(case: Nomination) -> int | None:
-    """Return the year that the case's dates give, if it counts in another. Version 1.1 accepted such proposals."""
+    """Return the year that follows from the case's dates if it differs from the case's own, as version 1.1 allowed."""
     if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
         return None
     year = derive_achievement_year(case.achieved_to, to_local_date(case.proposed_at))

@@ -1,4 +1,4 @@
-"""Recognise a report or summary that also stands in another case. It is a hint, and never refuses anything."""
+"""Recognise a report or summary that also appears in another case. This gives a warning, never a refusal."""
 
 from dataclasses import dataclass
 

@@ -48,7 +48,7 @@ class DossierVersions:
 
 
 def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> DossierVersions:
-    """Sort a dossier by the case's entries, in order. The unit's papers replace its earlier ones of the same kind."""
+    """Separate a dossier's current papers from those that the unit replaced. ``entries`` must be in order."""
     links = UndoLinks(entries)
     sent: set[PaperId] = set()
     latest: set[PaperId] = set()

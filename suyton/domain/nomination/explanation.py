@@ -148,7 +148,7 @@ _LAST_STAGES = (NominationStage.IN_APPRAISAL, NominationStage.AWAITING_DECISION,
 
 
 def forecast_decision(nomination: Nomination, rulebook: Rulebook, now: datetime) -> ExplanationLine | None:
-    """Say by when the decision is issued if each step keeps its time limit, or else on what its day depends.
+    """Forecast the latest day of the decision from the time limits, or else name the step on which that day depends.
 
     Return None for a case that is not on its way to a decision.
     """

@@ -20,7 +20,7 @@ class NominationNotices(Notices[Nomination]):
     """The last closed state whose outcome the unit is known to have been told."""
 
     def list_outcome(self) -> Iterator[Notice]:
-        """Tell the unit the outcome, unless it was announced before."""
+        """Notify the unit of the outcome, unless it was announced before."""
         if has_unannounced_outcome(self.announced, self.case):
             yield self._build_for_unit(f"nomination_{self.case.stage.value}")
 
@@ -53,7 +53,7 @@ class NominationNotices(Notices[Nomination]):
         yield from self.list_outcome()
 
     def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:
-        """Build the notice that the act's row names, keyed so that a repeated signal adds none."""
+        """Build the unit's notice that the procedure defines for a list's act; a repeated signal adds no second one."""
         code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
         variant = self._name_renumbered_document(act) if act.act is NominationAct.NOTE_NUMBER else ""
@@ -62,7 +62,7 @@ class NominationNotices(Notices[Nomination]):
             yield self._build_for_unit(code, facts, act.key)
 
     def _name_renumbered_document(self, act: ListAct) -> str:
-        """Return the notice's variant if the number is not that of the decision that grants the award."""
+        """Return the notice's variant: "change" for a later decision, "letter" for a submission upward, else ""."""
         if act.source != f"decision:{self.case.decision_id}":
             return "change"
         return "letter" if self.case.is_decided_above else ""
@@ -80,7 +80,7 @@ class NominationNotices(Notices[Nomination]):
 
     @property
     def _deadline_key(self) -> str:
-        """One deadline gives one notice, however often its workflow is rebuilt."""
+        """Return a deduplication key for the deadline, so that a rebuilt workflow does not notify of it again."""
         return f"due-{self.case.due_at.timestamp():.0f}" if self.case.due_at else ""
 
     @property

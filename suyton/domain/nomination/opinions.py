@@ -1,4 +1,4 @@
-"""What a case awaits from outside: agencies' opinions, and objections to its published name.
+"""The agencies' opinions that a nomination needs, and the public's objections to it.
 
 In the appraisal the standing body chooses whom to ask. At the station after the council the rules
 name the bodies and their order, so these consultations open by themselves; publication follows them.
@@ -84,7 +84,7 @@ def list_bodies_yet_to_agree(case: Nomination, rule: AwardRule) -> tuple[str, ..
 def advance_opinions(
     stage_before: NominationStage, change: Change[Nomination], at: datetime, rulebook: Rulebook
 ) -> Change[Nomination]:
-    """Keep the required consultations in step with an act that enters the station, stays at it or leaves it."""
+    """Start, continue or abandon the required consultations as an act enters, stays at or leaves the opinions stage."""
     case = change.state
     if case.stage is _STATION:
         entered = case if stage_before is _STATION else _begin_opinions(case, rulebook.award(case.award_id))
@@ -95,7 +95,7 @@ def advance_opinions(
 
 
 def _begin_opinions(case: Nomination, rule: AwardRule) -> Nomination:
-    """Start afresh: opinions from an earlier visit were given on a dossier that may have changed."""
+    """Stop counting earlier opinions, since the dossier may have changed, and reset any period for objections."""
     case = replace(case, consultations=tuple(replace(one, is_required=False) for one in case.consultations))
     if not rule.publication_after_council:
         return case

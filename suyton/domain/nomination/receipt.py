@@ -24,7 +24,7 @@ RECEIPT_HISTORY_TAGS = frozenset({*_PROPOSAL_TAGS, *_RECEIPT_TAGS, *list_audit_t
 
 @dataclass(frozen=True)
 class Beginning:
-    """How a case began, before any day of receipt was entered."""
+    """A case's original rule pack, ground and time of arrival, before any day of receipt was entered."""
 
     pack_id: str
     pack_sha256: str
@@ -66,7 +66,7 @@ def get_first_day_of_achievement(case: Nomination) -> date:
 
 
 def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
-    """Raise unless the day lies between the beginning of the achievement and today."""
+    """Raise unless the day of receipt is between the achievement's first day and today."""
     if day > to_local_date(at):
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
     first = get_first_day_of_achievement(case)
@@ -89,7 +89,7 @@ def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomi
 
 
 def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) -> Nomination:
-    """Put a case in appraisal under these rules; raise if they do not lead its award through the appraisal."""
+    """Switch a case in appraisal to this rulebook; raise OtherRulesDoNotFit if its route or nominee does not fit."""
     if rulebook.pack_sha256 == case.pack_sha256:
         return replace(case, pack_reason=rulebook.chosen_because)
     rule = rulebook.award(case.award_id)

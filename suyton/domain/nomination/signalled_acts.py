@@ -1,4 +1,4 @@
-"""What the acts of a round, sitting or decision do to a nomination. One that changes more than the stage has a class.
+"""How the acts of a round, sitting or decision change a nomination. Acts that change other fields have a class.
 
 Source: Law 06/2022/QH15 Art. 93 for cancellation.
 """
@@ -72,7 +72,7 @@ def _get_expected_source_chain(nomination: Nomination, list_act: ListAct) -> str
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 @dataclass(frozen=True)
 class SignalledAct:
-    """The effect of the `acts` that a subclass names. Its fields are read from the message's facts of the same names."""
+    """Base class of the effects of a list's `acts` on a nomination. Its fields are read from the message's facts."""
 
     message: ListAct
     acts: ClassVar[tuple[NominationAct, ...]] = ()
@@ -165,7 +165,7 @@ class PlacedInDraft(SignalledAct):
 
 
 class DecisionIssued(SignalledAct):
-    """Takes the decision's number, its date, and the name that it prints, which may be a corrected one."""
+    """Copies the issued decision's number, date and printed (possibly corrected) name to the nomination."""
 
     decided_on: date | None = None
     name: str = ""
@@ -181,7 +181,7 @@ class DecisionIssued(SignalledAct):
 
 
 class DecisionRenumbered(SignalledAct):
-    """Takes a decision's corrected number, date and prize, but keeps a higher level's answer entered since."""
+    """Copies a decision's corrected number, date and prize to the case, but keeps a higher level's later answer."""
 
     decided_on: date | None = None
     money: int | None = None

@@ -172,7 +172,7 @@ def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
 
 
 def find_standing_pass(case: Nomination, entries: Sequence[Entry]) -> Entry | None:
-    """Return the last appraisal that passed a case, unless the case waits for a new one. ``entries`` are in order."""
+    """Return the audit entry of the last passed appraisal, or None if another is needed. ``entries`` are in order."""
     if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
         return None
     return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)

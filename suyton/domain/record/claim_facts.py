@@ -231,7 +231,7 @@ _IMPORT_MARK = " [imported #"
 
 
 def mark_each_import_once(used: Iterable[str]) -> list[str]:
-    """Keep the import's mark only on the last of consecutive facts from one list, where many are shown in a line."""
+    """Shorten fact descriptions: of consecutive facts from one import, only the last names the import."""
     shortened = []
     for _, group in groupby(used, lambda fact: fact.partition(_IMPORT_MARK)[2]):
         *others, last = group

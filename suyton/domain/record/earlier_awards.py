@@ -1,4 +1,4 @@
-"""Reads which award an office's list means. For several awards, that depends on the body that gave it."""
+"""Works out which award a spreadsheet's text means. For several awards, that depends on the awarding body."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -69,7 +69,7 @@ _PURPOSE_AFTER_BODY = re.compile(
 
 @lru_cache(4096)
 def find_body(text: str) -> str:
-    """Return the body in the words beside a decision or an award: all of them, except those about its purpose."""
+    """Extract the awarding body's name from the text beside a decision or award, dropping what the award was for."""
     text = re.sub(r"(?i)^(c[ủu]a|do) ", "", trim(text))
     if not (purpose := _PURPOSE_AFTER_BODY.search(text)):
         return text
@@ -130,7 +130,7 @@ def _find_body_before_award(text: str) -> str:
 
 
 def strip_lead_in(text: str) -> str:
-    """Remove words such as “Được tặng danh hiệu” before an award's name. Any others stay, and are asked about."""
+    """Remove known words such as “Được tặng danh hiệu” before an award's name; otherwise return the text unchanged."""
     words, name = normalize_award_phrase(text), find_award_name(text)
     rest = strip_start(r"((đã|được|đạt|tặng|thưởng|nhận|công nhận|danh hiệu( thi đua)?|0?1|[a-d])\b ?)*", words)
     return name if name and (match_start(ANY_AWARD, rest) or is_body_name(text)) else text
@@ -154,7 +154,7 @@ def _find_body_words(words: str) -> str:
 
 
 class AwardReader:
-    """Reads the awards of lists for one province, whose ``names`` include those of the provinces merged into it."""
+    """Parses award names in a province's spreadsheets. ``names`` include those of the provinces merged into it."""
 
     def __init__(self, names: Iterable[str], award_ids: Collection[str]) -> None:
         own = "|".join(map(normalize_award_phrase, names))
@@ -177,7 +177,7 @@ class AwardReader:
         )
 
     def read(self, text: str) -> Reading:
-        """Read an award's id, or its name if the rules do not have it. Each body follows after `BODY_MARK`."""
+        """Parse an award's id, or its name if the rules lack it. `BODY_MARK` precedes each awarding body."""
         name, *bodies = text.split(BODY_MARK)
         words = normalize_award_phrase(name)
         if count_awards(text) != 1 or not match_start(ANY_AWARD, words):

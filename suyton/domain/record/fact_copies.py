@@ -1,4 +1,4 @@
-"""When two entries on a person's records state one fact, and which of them stands for both."""
+"""Finds duplicate facts on a person's records, and chooses which of them to keep."""
 
 import re
 from collections import defaultdict
@@ -15,14 +15,14 @@ from suyton.domain.text.short_forms import canonicalize_award_name
 
 
 def drop_copies(facts: Iterable[RecordedFact]) -> list[RecordedFact]:
-    """Keep each fact that counts once, and all that do not count, in the given order."""
+    """Remove the duplicates among the facts that count for eligibility; keep all other facts, and the order."""
     facts = list(facts)
     copy_ids = map_copies(facts)
     return [fact for fact in facts if fact.id not in copy_ids]
 
 
 def map_copies(facts: Iterable[RecordedFact]) -> dict[str, str]:
-    """Map the id of each copy to that of the fact which stands for it.
+    """Map the id of each duplicate fact to the id of the fact that is kept in its place.
 
     An award that was granted here stands for its imported copy, also after it was cancelled. A fact that is only
     declared stands for no other.
@@ -56,7 +56,7 @@ def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
 
 
 def build_fact_key(content: Fact) -> Hashable:
-    """Build a key that two entries of one fact share. Only for honours is it not enough: see `is_same_award`."""
+    """Build a key that duplicates of a fact share. Honours with equal keys must also pass `is_same_award`."""
     match content:
         case Honour():
             return _build_award_family_key(content.award_id)

@@ -1,4 +1,4 @@
-"""Who is meant: matching a name, workplace, date of birth and staff number to the records of a unit."""
+"""Identifies a nominee by matching a name, workplace, date of birth and staff number to a unit's records."""
 
 import re
 from collections.abc import Collection, Container, Iterable
@@ -52,7 +52,7 @@ _SECTION = re.compile(
 
 @dataclass(frozen=True)
 class SubjectIdentity:
-    """What a form, a request or a row of a list says about a person, household or collective."""
+    """The identifying details that a form, request or spreadsheet row gives for a person, household or collective."""
 
     unit_id: str
     """The unit that keeps the record."""
@@ -87,7 +87,7 @@ class _Likeness(IntEnum):
 
 
 def match_identity(identity: SubjectIdentity, candidates: Collection[Subject]) -> RecordMatch:
-    """Decide whether an identity means one of the candidates, a new record, or needs a person's answer.
+    """Decide whether an identity matches one of the candidates, needs a new record, or needs the user to choose.
 
     The candidates are records of the identity's unit and of the units that were merged into it. A record that another
     of them continues stands for that other.
@@ -103,7 +103,7 @@ def match_identity(identity: SubjectIdentity, candidates: Collection[Subject]) -
 
 
 def follow_joins(record: Subject, records: Iterable[Subject]) -> Subject:
-    """Return the record among ``records`` that continues this one, or else this one."""
+    """Return the newest of ``records`` that ``record`` was joined to, directly or not; else ``record`` itself."""
     later = {other.earlier_id: other for other in records if other.earlier_id}
     while record.id in later:
         record = later.pop(record.id)
@@ -124,7 +124,7 @@ def do_births_agree(birth: str, other: str) -> bool:
 
 
 def _compare_across_merger(identity: SubjectIdentity, record: Subject) -> _Likeness:
-    """Compare, allowing for each of two merged units having had somebody of this name at its head office."""
+    """Compare an identity with a record, but rate a match by name and workplace at a merged unit as only possible."""
     likeness = _compare_with_record(identity, record)
     is_by_name_alone = likeness is _Likeness.SAME_WORKPLACE and record.unit_id != identity.unit_id
     return _Likeness.POSSIBLE if is_by_name_alone else likeness
@@ -204,7 +204,7 @@ def strip_collective_words(name: str) -> str:
 
 
 def is_bare_section(name: str) -> bool:
-    """Return whether a name is only a word such as “Thanh tra”, which every unit may have a section of."""
+    """Return whether a name is only that of a common department, such as “Thanh tra”, which any unit may have."""
     return _SECTION.fullmatch(fold_for_search(strip_collective_words(name))) is not None
 
 
@@ -287,7 +287,7 @@ def read_typed_birth(text: str) -> str:
 
 
 def check_personal_details(kind: SubjectKind, birth: str, staff_number: str, today: date) -> None:
-    """Raise ParticularUnfit unless they are a person's, and BirthInvalid unless the birth is a past date or year."""
+    """Raise ParticularUnfit for personal details on a non-person, and BirthInvalid unless the birth is in the past."""
     if (birth or staff_number) and kind is not SubjectKind.INDIVIDUAL:
         raise ParticularUnfit(particular="birth" if birth else "staff_number")
     if birth and (parse_birth(birth) != birth or birth > today.isoformat()):

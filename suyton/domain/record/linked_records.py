@@ -1,4 +1,4 @@
-"""The person behind the records: all records of one person, household or collective that joins and moves have linked."""
+"""All records of one person, household or collective, linked by joining duplicates or by moving between units."""
 
 from collections import defaultdict
 from collections.abc import Container, Iterable, Mapping
@@ -42,7 +42,7 @@ class LinkedRecords:
         return all(do_births_agree(birth, other.birth) for other in self.records if other.id != record_id)
 
     def readable_by(self, unit_ids: Container[str] | None) -> "LinkedRecords":
-        """Keep the records of these units and those that they continue; a unit reads nothing that came later.
+        """Keep the records that these units may read: their own and the earlier linked ones, but no later ones.
 
         None stands for a reader of all units.
         """

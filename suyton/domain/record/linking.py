@@ -1,4 +1,4 @@
-"""Acts on who a record is about: linking two records of one subject, parting them, and correcting details.
+"""The acts on a record's identity: link two records of one subject, unlink them, or correct the details.
 
 Each unit has its own records, so that no unit reads another's. The standing body links a record to
 the one at the previous unit, or to a duplicate, and unlinks it after a mistake. No fact moves.
@@ -96,7 +96,7 @@ def require_move_permission(record: Subject, act: Act) -> None:
 
 
 def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Subject]:
-    """Let a record at the person's new unit continue their newest record.
+    """Move a person to another unit by linking their newest record to the record ``target`` at that unit.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body of both units.
@@ -131,7 +131,7 @@ def join_duplicate_record(duplicate: SubjectFile, person: SubjectFile, act: Act)
 
 
 def _link_people(later: SubjectFile, earlier: SubjectFile, record_act: RecordAct, act: Act) -> Step[Subject]:
-    """Link the two ends, so that a person's records always form one line and cannot fork."""
+    """Link the oldest record of ``later`` to the newest of ``earlier``, so that linked records never fork."""
     first = replace(later.linked.oldest, earlier_id="")
     step = _build_record_link_step(first, replace(first, earlier_id=earlier.linked.newest.id), record_act, act)
     for record, other in product(later.linked.records, earlier.linked.records):

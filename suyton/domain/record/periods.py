@@ -28,7 +28,7 @@ class AchievementPeriod:
         return self.first, min(self.last, year_end) if self.first <= year_end else self.last
 
     def is_separate_from(self, other: "AchievementPeriod") -> bool:
-        """Return whether the dates show two achievements. Two days of one year may be a slip, except in a movement."""
+        """Return whether the periods do not overlap and, unless both are of a movement, are in different years."""
         (first, last), (other_first, other_last) = self.days, other.days
         is_movement = self.kind is other.kind is CommendationKind.MOVEMENT
         return (last < other_first or other_last < first) and (is_movement or self.year != other.year)

@@ -82,7 +82,7 @@ class ProspectFinder:
         return tuple(nearest.values())
 
     def _is_worth_judging(self, candidate: _Candidate, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
-        """Rule out cheaply what is out of reach. ``held`` are the record's awards and ratings, with their years."""
+        """Return False if a quick check rules the award out. ``held`` has the record's awards and ratings by year."""
         has_support = False
         for condition in candidate.conditions.values():
             if condition.held and not record.attestations:
@@ -99,7 +99,7 @@ class ProspectFinder:
         return has_support
 
     def _may_hold(self, holding: Holding, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
-        """Return whether the required awards are on record, or fit into the years that are not complete."""
+        """Return whether the required awards are on record, or could be missing from years that are not closed."""
         first = self._year - (holding.within or RECENT_YEARS) + 1
         possible = {year for year in range(first, self._year + 1) if year not in record.known_years}
         possible |= {year for year, code in held if code == holding.award_id and (year >= first or not holding.within)}

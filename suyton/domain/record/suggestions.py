@@ -26,7 +26,7 @@ class AwardFit:
 
     @property
     def is_remote(self) -> bool:
-        """Return whether it is a long shot, or the record lacks a fact of an earlier year."""
+        """Return whether the award is unlikely for this subject, or the record lacks a fact of an earlier year."""
         return any(self.rank[:2])
 
 

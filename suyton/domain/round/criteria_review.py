@@ -35,7 +35,7 @@ class UnitRemark:
 
 @dataclass(frozen=True)
 class PlaceWithout:
-    """A unit's place by its total, and where it would stand without one criterion."""
+    """A unit's rank by its total score, and the rank that it would have without one criterion."""
 
     unit_name: str
     place: int

@@ -1,4 +1,4 @@
-"""A bloc's vote that was held on paper: whom it is about, and its tally."""
+"""A bloc's vote that was held on paper: its ballot and its tally."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -30,7 +30,7 @@ def with_paper_ballot(
 def tally_bloc_paper_count(
     round_: BlocRound, count: PaperCount, nominations: Sequence[Nomination], rulebook: Rulebook
 ) -> Tally:
-    """Tally the round's paper ballot. As in a ballot held here, a case that a hold kept off the slate takes no place."""
+    """Tally the round's paper ballot, leaving out withdrawn nominations and those that a hold kept off the ballot."""
     held = (one.id for one in nominations if one.is_held and one.stage is not NominationStage.IN_BALLOT)
     ballot, ranking = build_bloc_ballot(round_, rulebook), rank_candidates_by_score(round_)
     return tally_paper_count(ballot, count, ranking, {*round_.withdrawn_ids, *held})

@@ -13,14 +13,14 @@ from suyton.domain.round.bloc_round import BlocRound
 
 
 def limit_actor_to_round(actor: Actor, round_: BlocRound, at: datetime) -> Actor:
-    """Return the actor without the inherited roles, if a unit of their own takes part in the round."""
+    """Return the actor without the roles inherited from a parent unit, if their own unit takes part in the round."""
     return actor.among_units((line.unit_id for line in round_.scores), at)
 
 
 def limit_request_to_round(
     request: RequestT, case: BlocRound | Nomination, round_: BlocRound, at: datetime
 ) -> RequestT:
-    """Return a request on the round, or on one of its nominations, with only the roles that count there.
+    """Return a request on the round or one of its nominations, with `limit_actor_to_round` applied to its actor.
 
     Raises:
         ParentInSameRound: only an inherited role would have allowed it.

@@ -17,7 +17,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind, UnitKind
 
 
 class AllowanceScope(StrEnum):
-    """Who shares an allowance's places."""
+    """What an allowance is counted per: a unit, bloc, movement, sitting or year."""
 
     YEAR = "year"
     """The whole province, in one emulation year."""
@@ -29,7 +29,7 @@ class AllowanceScope(StrEnum):
 
 
 class ShareBase(StrEnum):
-    """What an allowance is a share of."""
+    """The total of which an allowance is a percentage or fraction."""
 
     BLOC_MEMBERS = "bloc_members"
     MOVEMENT_UNITS = "movement_units"
@@ -65,7 +65,7 @@ _GROUP_BY_SUBJECT_KIND = {
 
 
 class Milestone(StrEnum):
-    """The step at which a case takes a place, in the order of a route."""
+    """The step from which a case counts against an allowance, in the order of a route."""
 
     PROPOSAL = "proposal"
     ENDORSEMENT = "endorsement"
@@ -84,7 +84,7 @@ _DEFAULT_MILESTONES = {
 
 
 class IfExceeded(StrEnum):
-    """From the strictest to the mildest."""
+    """What happens to a case that exceeds an allowance, from the strictest to the mildest."""
 
     REFUSE = "refuse"
     REASON = "reason"
@@ -97,7 +97,7 @@ _TERMS_OF_A_RAISE = frozenset({"number", "share", "if_exceeded"})
 
 @dataclass(frozen=True, kw_only=True)
 class AllowanceTerms:
-    """What a rule file, the rules page or a movement says of an allowance."""
+    """The terms of an allowance, as given in a rule file, on the rules page or for a movement."""
 
     per: AllowanceScope
     """Who shares the places."""
@@ -159,22 +159,22 @@ class Allowance(AllowanceTerms):
 
     @property
     def is_binding(self) -> bool:
-        """True if it can refuse an act. Those of the packs cannot, since clients older than them must keep working."""
+        """True if exceeding it can refuse an act. A rule pack's allowances only warn, for older clients' sake."""
         return self.if_exceeded is not IfExceeded.WARN
 
     @property
     def is_within_movement(self) -> bool:
-        """True if its places are counted for each movement, instead of each year."""
+        """True if the allowance is counted per movement instead of per year."""
         is_for_movements = self.commendation is CommendationKind.MOVEMENT
         return self.per is AllowanceScope.MOVEMENT or (self.per is AllowanceScope.UNIT and is_for_movements)
 
     def is_quota_at(self, milestone: Milestone) -> bool:
-        """Return whether the vote at this step may put forward no more cases than it has places."""
+        """Return whether the allowance caps how many cases the vote at this step may put forward."""
         is_shared = self.per is not AllowanceScope.UNIT
         return is_shared and self.if_exceeded is IfExceeded.REFUSE and self.milestone is milestone
 
     def counts(self, kind: CommendationKind, subject_kind: SubjectKind, ground_id: str) -> bool:
-        """Return whether such a case needs a place. One that names no ground is not excepted."""
+        """Return whether such a case counts against the allowance. A case without a ground is never exempt."""
         return (
             self.commendation in {None, kind}
             and self.recipients in {None, RecipientGroup.ALL, _GROUP_BY_SUBJECT_KIND[subject_kind]}
@@ -182,7 +182,7 @@ class Allowance(AllowanceTerms):
         )
 
     def raise_to(self, later: Mapping[str, str]) -> "Allowance":
-        """Take the number or share of these later terms if it is larger, and their milder consequence.
+        """Return the allowance with the larger size and the milder consequence of its own and the ``later`` terms.
 
         Terms that count other cases change nothing.
         """
@@ -196,7 +196,7 @@ class Allowance(AllowanceTerms):
         return replace(milder, share=max(self.share, later["share"], key=lambda one: parse_share(one) or 0))
 
     def compute_size(self, base: int) -> int:
-        """Return the number of places; ``base`` is the count that a share refers to."""
+        """Return the number of awards allowed; ``base`` is the total that a share refers to."""
         if self.number is not None:
             return self.number
         exact = (parse_share(self.share) or Fraction(0)) * base
@@ -260,7 +260,7 @@ def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) 
 def select_allowances_for_unit(
     allowances: Collection[Allowance], unit_id: str, unit_kind: UnitKind | None
 ) -> tuple[Allowance, ...]:
-    """Keep the allowances for all units, and those that name this unit most closely: by id, by kind or as other."""
+    """Keep the allowances for all units, and the most specific ones for this unit: by id, by kind, or “other units”."""
     by_id = [one for one in allowances if unit_id in one.unit_ids]
     by_kind = [one for one in allowances if one.unit_kind and one.unit_kind is unit_kind]
     closest = by_id or by_kind or [one for one in allowances if one.other_units]

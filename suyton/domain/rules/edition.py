@@ -84,12 +84,12 @@ def extract_pack_name(edition_id: str) -> str:
 
 
 def extract_own_suffix(edition_id: str) -> str:
-    """Return the part of an edition's id that stands for the province's rules file, awards and rules."""
+    """Return the suffix of an edition's id, from “+”, that identifies the province's own rules and awards."""
     return "".join(edition_id.partition("+")[1:])
 
 
 def is_edition_of_files(edition_id: str) -> bool:
-    """Return whether the pack and the province's rules file alone make this edition, without the rules page."""
+    """Return whether the edition comes only from the pack and the province's rules file, with no rule set by page."""
     return re.search(r"\+[0-9a-f]{8}$", edition_id) is None
 
 

@@ -81,7 +81,7 @@ class BallotRule:
         return self.quota if self.caps_yes or self.form is PaperForm.CHOOSE else None
 
     def has_marks_to_elect(self, candidates: int) -> bool:
-        """Return whether the marks that the papers allow are enough for so many candidates to reach the threshold."""
+        """Return whether voters may mark enough names for this many candidates to all reach the threshold."""
         if self.marks is None:
             return True
         needed, given = candidates * self.threshold.numerator, self.marks * self.threshold.denominator
@@ -156,7 +156,7 @@ class AwardRule:
         return [*required, *(one for ground in self.grounds if ground.id == ground_id for one in ground.conditions)]
 
     def list_allowances(self) -> tuple[Allowance, ...]:
-        """List its allowances, and its ballots' quotas as allowances, which only a later act can exceed."""
+        """List the award's allowances, and its ballots' quotas as allowances that only warn."""
         ballots = {AllowanceScope.BLOC: self.bloc_ballot, AllowanceScope.SITTING: self.council_ballot}
         quotas = (
             Allowance(
@@ -173,12 +173,12 @@ class AwardRule:
         return (*self.allowances, *quotas)
 
     def build_bloc_ballot_rule(self, bloc_id: str, members: int) -> BallotRule:
-        """Return the ballot rule for a bloc, whose refusing allowances lower its quota."""
+        """Return a bloc's ballot rule, with its quota lowered to the smallest allowance that it may not exceed."""
         limits = (one for one in self._list_bloc_allowances(bloc_id) if one.is_quota_at(Milestone.ENDORSEMENT))
         return self.bloc_ballot.limit_quota(min((one.compute_size(members) for one in limits), default=None))
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
-        """Count the first places that lead a bloc: one for each award that it may have, or one if there is no limit."""
+        """Count the top ranks that lead a bloc: one per award that the bloc may have, or one if there is no limit."""
         sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
         return self.bloc_ballot.limit_quota(min(sizes, default=None)).quota or 1
 
@@ -214,7 +214,7 @@ class AwardRule:
         return found
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
-        """Return the routes for a kind: the unit's under False, its members' under True."""
+        """Return the routes for a type of commendation: key False for a unit itself, True for nominees within it."""
         if self.is_retired:
             return {}
         if not self.routes and kind is CommendationKind.MERIT:
@@ -362,7 +362,7 @@ class Rulebook:
         return next((rule for rule in self.general if rule.id is rule_id), None)
 
     def rewards_year(self, award_id: str, kind: CommendationKind) -> bool:
-        """Return whether the award is among those of which a year's merit earns only one."""
+        """Return whether the award is one of those that exclude each other for the same year's merit."""
         rule = self.general_rule(GeneralRuleId.ONE_REWARD_A_YEAR)
         return kind is CommendationKind.MERIT and rule is not None and award_id in rule.awards
 

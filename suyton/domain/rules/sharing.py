@@ -19,7 +19,7 @@ AppliedRules = Mapping[RuleKey, object]
 
 @dataclass(frozen=True)
 class CaseRules:
-    """A case's rulebook, and what selects the rules that apply to the case."""
+    """A case's rulebook, with the award and kind of nominee that select the rules for the case."""
 
     rulebook: Rulebook
     award_id: str
@@ -58,13 +58,13 @@ class CaseRules:
 
 
 class SharedRules:
-    """The rules that the cases of one sitting or decision have fixed so far."""
+    """Collects the rules of the cases in one sitting or decision, to detect a case whose rules differ."""
 
     def __init__(self) -> None:
         self._fixed: dict[RuleKey, tuple[object, str]] = {}
 
     def add(self, rules: AppliedRules, edition_id: str) -> MixedRules | None:
-        """Add a case's rules, or else return the refusal that names the first one that differs."""
+        """Add a case's rules; if one differs from those collected so far, return the refusal that names it instead."""
         for key, value in rules.items():
             fixed, fixed_by = self._fixed.get(key, (value, edition_id))
             if fixed != value:

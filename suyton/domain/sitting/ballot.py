@@ -28,7 +28,7 @@ def list_council_ballot_rules(
 
 
 def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
-    """Build the ballot on the whole agenda: those present vote, and all members form the base.
+    """Build the ballot on the whole agenda: those present vote, and the threshold is a share of all members.
 
     Items set aside after the vote opened are still on the ballot papers. A second ballot covers
     only the tied candidates.

@@ -38,7 +38,7 @@ def has_everyone_present_voted(sitting: Sitting, box: BoxStatus) -> bool:
 
 
 def has_everyone_answered(sitting: Sitting, box: BoxStatus) -> bool:
-    """Return whether the vote waits for no ballot paper and no written opinion, or has no item left."""
+    """Return whether all ballot papers and written opinions are in, or no item is left to vote on."""
     lacks_opinions = any(
         seat.account_id not in box.voters_left for seat in vote_entitlement.list_seats_owing_opinion(sitting)
     )

@@ -1,4 +1,4 @@
-"""A council's vote that was held on paper: whom it is about, who voted, and its checks."""
+"""A council's vote that was held on paper: its ballot, its attendance, and the checks on its count."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import replace
@@ -19,7 +19,7 @@ from suyton.domain.sitting.state import Sitting
 
 
 def with_places_left(sitting: Sitting, places_left: Mapping[str, int] | None) -> Sitting:
-    """Take over what the allowances have left now. A second ballot keeps the places of the first."""
+    """Store how many awards the allowances still permit. A second ballot keeps the numbers of the first."""
     if places_left is None or sitting.stage is SittingStage.TIED:
         return sitting
     return replace(sitting, places_left=places_left)
@@ -38,14 +38,14 @@ def with_paper_ballot(sitting: Sitting, rulebook: Rulebook, now: datetime, gone:
 
 
 def with_paper_meeting(sitting: Sitting, count: PaperCount) -> Sitting:
-    """Take attendance and time from the minutes; the meeting may be older than the sitting's entry here."""
+    """Set the attendance and time from the minutes; the meeting may predate the sitting's entry in this service."""
     meets_at = sitting.meets_at if sitting.second else count.held_at
     attended = record_attendance(sitting, tuple(dict.fromkeys(count.present)))
     return replace(attended, ballot_id=count.ballot_id, meets_at=meets_at, closes_at=count.held_at)
 
 
 def build_paper_ballot(sitting: Sitting, count: PaperCount, rulebook: Rulebook) -> Ballot:
-    """Build the ballot, without the absent who gave no opinion if the rules leave them out of the base."""
+    """Build the ballot; if the rules say so, absent members without an opinion do not count as voting members."""
     ballot = build_council_ballot(sitting, rulebook)
     if rulebook.unreturned_opinions is Unreturned.LEFT_OUT:
         return replace(ballot, electorate=len(sitting.roll) + count.written_opinions)
@@ -53,7 +53,7 @@ def build_paper_ballot(sitting: Sitting, count: PaperCount, rulebook: Rulebook) 
 
 
 def check_council_paper_count(sitting: Sitting, count: PaperCount, rulebook: Rulebook) -> None:
-    """Check attendance and figures on a sitting that has the count's ballot and meeting."""
+    """Check a paper count's quorum and figures. ``sitting`` must already have the count's ballot and attendance."""
     if len(sitting.roll) < (needed := compute_attendance_quorum(sitting, rulebook)):
         raise errors.QuorumLost(present=len(sitting.roll), quorum=needed)
     if count.written_opinions > len(sitting.absent):

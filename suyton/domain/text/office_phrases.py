@@ -1,4 +1,4 @@
-"""Guesses what the phrases in offices' lists mean: awards, posts, roles and kinds of nominee.
+"""Guesses what the phrases in spreadsheets mean: awards, posts, roles and kinds of nominee.
 
 Each guess is shown to the user, who can correct it. A function returns "" if the words cannot tell.
 """
@@ -355,7 +355,7 @@ def read_subject_kind_label(label: str) -> str:
 
 
 def read_subject_kind(name: str, stated: str = "") -> Reading:
-    """Read whether a name is a person's, a household's or a collective's; ``stated`` is what its list says."""
+    """Read whether a name is a person's, a household's or a collective's; ``stated`` is what the spreadsheet says."""
     person = split_person_cell(name)
     by_name = "" if person.honorific else guess_subject_kind(name)
     is_person = not by_name and bool(person.honorific or has_common_family_name(person.name))

@@ -57,7 +57,7 @@ def match_whole(pattern: str, words: str) -> re.Match[str] | None:
 
 
 def find_all(pattern: str, words: str) -> list[re.Match[str]]:
-    """List the places at which whole words of a normalized phrase match."""
+    """List the whole-word matches of a pattern in a normalized phrase."""
     return list(_compile_for(rf"\b(?:{pattern})\b", words).finditer(words))
 
 
@@ -93,7 +93,7 @@ def strip_bullet(text: str) -> str:
 
 @lru_cache(CACHED_TEXTS)
 def trim_name(text: str) -> str:
-    """Remove what a list puts around a name: “1. Trường Hoa Sen;” gives “Trường Hoa Sen”."""
+    """Remove numbering and punctuation around a name: “1. Trường Hoa Sen;” gives “Trường Hoa Sen”."""
     name = strip_bullet(text).removesuffix("(*)").strip(" \n;,.:…/*-–—")
     quoted = _QUOTED.fullmatch(name)
     return trim_name(quoted[1]) if quoted else name

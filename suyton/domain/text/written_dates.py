@@ -1,4 +1,4 @@
-"""Reads dates as lists write them. The value is `16/04/1975`, or `1975` for a birth of which only the year is known."""
+"""Parses dates in spreadsheets into `16/04/1975`, or `1975` for a birth of which only the year is known."""
 
 import re
 from collections.abc import Iterable
@@ -60,7 +60,7 @@ def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
 
 
 def has_two_meanings(text: str) -> bool:
-    """Return whether a date is another day if its month comes first."""
+    """Return whether a date means different days when read day first and month first."""
     pair = split_day_and_month(text)
     return pair is not None and pair[0] != pair[1] and max(pair) <= len(_MONTHS)
 
@@ -70,18 +70,18 @@ def swap_day_and_month(text: str) -> str:
 
 
 def append_day_order(text: str, order: DayOrder) -> str:
-    """Note the order of its column on a date that could be read in both."""
+    """Append the column's order of day and month to a date that could be read in either order."""
     return text + order if order and has_two_meanings(text) else text
 
 
 def split_day_order(text: str) -> tuple[str, DayOrder]:
-    """Take off what `append_day_order` has appended."""
+    """Split a text into the date and the order that `append_day_order` appended."""
     order = next((one for one in DayOrder if one and text.endswith(one)), DayOrder.DAY_FIRST)
     return text.removesuffix(order).strip(), order
 
 
 def read_day(text: str, earliest: date, latest: date) -> Reading:
-    """Read a day between two others. A two-digit year is the last such year up to ``latest``."""
+    """Parse a date from ``earliest`` to ``latest``. A two-digit year means the last such year up to ``latest``."""
     text, order = split_day_order(text)
     if _NO_DATE.fullmatch(fold_for_search(text)):
         return Empty()

@@ -188,7 +188,7 @@ class UnitHistories:
         return self.by_id[unit_id]
 
     def map_endings(self, unit_ids: Iterable[str], day: date) -> dict[str, date]:
-        """Map those of the units that have ended by ``day`` to their first day of non-existence."""
+        """Map each of these units that was merged or dissolved by ``day`` to the day on which that took effect."""
         endings = ((one, self.by_id[one].ending) for one in unit_ids if one in self.by_id)
         return {unit_id: ending.ended_on for unit_id, ending in endings if ending and ending.ended_on <= day}
 

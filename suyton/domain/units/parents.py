@@ -22,7 +22,7 @@ def list_ancestor_ids(units: UnitHistories, unit_id: str) -> Iterator[str]:
 
 
 def is_unit_above(units: UnitHistories, top_id: str, unit_id: str) -> bool:
-    """Return whether an active unit is under another. A unit between them that is merged away takes it along."""
+    """Return whether ``top_id`` is an ancestor of ``unit_id``, with no merged unit between them."""
     for ancestor_id in list_ancestor_ids(units, unit_id):
         if ancestor_id == top_id or _find_merger_time(units.get_history(ancestor_id)):
             return ancestor_id == top_id
@@ -30,7 +30,7 @@ def is_unit_above(units: UnitHistories, top_id: str, unit_id: str) -> bool:
 
 
 def derive_child_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
-    """Derive a unit officer's appointments at all units under theirs, and at those merged into these.
+    """Derive a unit officer's appointments at all descendants of their unit, and at units merged into those.
 
     From the day of its merger, a unit is under its successor instead of its parent.
     """
@@ -73,7 +73,7 @@ def derive_unit_roles(appointments: Iterable[Appointment], units: UnitHistories)
 
 
 def does_change_grant_role(actor: Actor, units: UnitHistories, changed: UnitHistory, at: datetime) -> bool:
-    """Return whether a unit's new parent or merger gives the actor a role, now or later, or a vote in one."""
+    """Return whether a unit's new parent or merger gives the actor a new role or right to vote, now or later."""
     if not any(one.role in UNIT_LEVEL_ROLES for one in actor.appointments):
         return False
 

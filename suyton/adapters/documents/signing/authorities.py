@@ -36,7 +36,7 @@ class Authority:
     """The cause that blocks signing although it has a list: `revoked`, `expired` or `delta_missing`; else empty."""
 
     def needs_issuer_or_fresh_crl(self, at: datetime) -> bool:
-        """Return whether its chain or list is missing, or the list expires soon after ``at``.
+        """Return whether the authority's issuer or CRL is missing, or the CRL expires soon after ``at``.
 
         A short-lived list counts as expiring from the middle of its validity. A list that is being
         fetched automatically counts only once it has expired.

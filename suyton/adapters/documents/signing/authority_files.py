@@ -66,7 +66,7 @@ def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
 
 
 def _describe_crl(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
-    """Place a list so that those of one issuer, key, scope and kind share the part before the dot, and sort by age."""
+    """Choose a CRL's path: CRLs of one issuer, key, scope and kind share the name before the dot, and sort by age."""
     # Only the signature tells the key. Without a known signer a list is a series of its own, and replaces none.
     signer = find_crl_signer(listed, authorities)
     series = f"{identify_signer(signer)} {listed.is_delta} ".encode() + listed.scope if signer else listed.der

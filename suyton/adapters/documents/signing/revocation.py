@@ -119,7 +119,7 @@ class _CertificateCheck:
         return "delta_missing" if any(self._lacks_delta(one, at) for one in current) else "list_invalid"
 
     def _is_own(self, listed: RevocationList) -> bool:
-        """Return whether the key that issued the certificate signed the list. pyHanko accepts any key of that name."""
+        """Return whether the certificate's issuer signed this CRL. pyHanko accepts any key with the issuer's name."""
         return find_crl_signer(listed, [self.issuer]) is not None
 
     def _iter_revocations(self) -> Iterator[_Revocation]:
@@ -136,7 +136,7 @@ class _CertificateCheck:
                 yield _Revocation(answer["this_update"].native, *_read_entry(entry))
 
     async def _is_lifted(self, hold: _Revocation) -> bool:
-        """Return whether a later OCSP response, or a later list, no longer has the hold."""
+        """Return whether a later OCSP response or CRL no longer lists the certificate as on hold."""
         for answer, _ in self.trusted.list_ocsp_answers(self.certificate):
             if answer.issued_at and answer.issued_at > hold.issued_at:
                 return True  # if it has a hold too, that one is judged by itself
@@ -146,7 +146,7 @@ class _CertificateCheck:
         return await self._is_cleared_by_crls([one for one in later if self._is_own(one.base)], at)
 
     def _merge_base_and_delta_crls(self, at: datetime) -> Iterator[_MergedCrl]:
-        """Apply to each base list its latest delta list (RFC 5280, 5.2.4), wherever that one is named."""
+        """Yield each usable base CRL merged with its latest delta CRL (RFC 5280, 5.2.4)."""
         for base in self.lists:
             is_of_namesake = base.issuer == self.certificate.issuer and not self._is_own(base)
             if base.is_delta or is_of_namesake or self._lacks_delta(base, at):

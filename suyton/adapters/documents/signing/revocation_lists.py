@@ -68,7 +68,7 @@ class RevocationList:
         return bytes(self.load_full_crl()["tbs_cert_list"].dump())
 
     def find_entry(self, certificate: x509.Certificate) -> bytes:
-        """Return the certificate's entry, or nothing."""
+        """Return the certificate's CRL entry as DER, or empty bytes if it is not listed."""
         serial = get_serial_bytes(certificate)
         if not self.is_indirect or serial not in self.entries:
             return self.entries.get(serial, b"") if self.issuer == certificate.issuer else b""
@@ -100,7 +100,7 @@ class SignedEntries:
 
 
 def is_dated_ahead(issued_at: datetime) -> bool:
-    """Return whether a list or answer has a future date, by which it would outrank the correct ones that follow."""
+    """Return whether a CRL or OCSP response is dated in the future, which would make it outrank later valid ones."""
     return issued_at > datetime.now(UTC) + CLOCK_TOLERANCE
 
 
@@ -168,7 +168,7 @@ def read_ocsp_answer(response: bytes) -> ocsp.SingleResponse:
 
 
 def to_crl_entries(answer: ocsp.SingleResponse) -> dict[bytes, bytes]:
-    """Return what a list would say in the answer's place: one entry, or none."""
+    """Convert an OCSP response to CRL entries by serial number: one if the certificate is revoked, else none."""
     if answer["cert_status"].name != "revoked":
         return {}
     revoked = answer["cert_status"].chosen

@@ -13,7 +13,7 @@ from suyton.ports.documents import RevocationStore
 
 
 def list_possible_signers(trusted: TrustSnapshot, files: Iterable[bytes]) -> list[x509.Certificate]:
-    """List the entered authorities, and those that came in the files of linked certificates."""
+    """List the trust store's authorities, and the issuer certificates bundled in these signing certificate files."""
     return [*trusted.authorities, *(one for file in files for one in parse_x509_certificates(file)[1:])]
 
 

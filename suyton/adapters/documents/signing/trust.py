@@ -148,7 +148,7 @@ class TrustSnapshot:
     def build_crl_context(
         self, at: datetime, others: Iterable[x509.Certificate], lists: Sequence[tuple[RevocationList, bytes]]
     ) -> ValidationContext:
-        """Build a context with an excerpt of each list, which holds only the entry beside it."""
+        """Build a validation context from (CRL, entry) pairs, reducing each CRL to that one entry."""
         # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
         # The earlier list wins, and entered lists come before those in a signed file.
         distinct = {one.load_full_crl().signature: (one, entry) for one, entry in reversed(lists)}
@@ -269,7 +269,7 @@ class TrustFolder:
         return trusted
 
     def require_snapshot(self) -> TrustSnapshot:
-        """Return the snapshot for a check that gives a verdict; raise CheckerBusy if a file or the folder is away.
+        """Return the snapshot for verifying a signature; raise CheckerBusy if a file or the folder cannot be read.
 
         A folder that never existed is not missed if administrators have uploaded the roots.
         """
@@ -298,7 +298,7 @@ class TrustFolder:
 
 
 def _load_roots(folders: Iterable[Path]) -> tuple[tuple[x509.Certificate, ...], tuple[x509.Certificate, ...]]:
-    """Return the roots, and the intermediates that stand in one file with their issuer."""
+    """Return the root certificates, and the intermediates that are bundled in one file with their issuer."""
     roots: list[x509.Certificate] = []
     bundled: list[x509.Certificate] = []
     for file in _parse_subfolder(folders, ROOTS, parse_certificate):

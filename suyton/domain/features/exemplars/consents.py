@@ -20,7 +20,7 @@ def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
 
 
 def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
-    """Refuse a form that was entered for somebody who then withdrew, or was on file when this person withdrew."""
+    """Raise ConsentPaperWithdrawn if a consent form is reused after this person, or one that it covered, withdrew."""
     name, given = consent.facts["person"], {paper.sha256 for paper in consent.attachments}
     entered_for: list[str] = []
     for one in earlier:

@@ -1,4 +1,4 @@
-"""Decides whether a title, a heading or a cell speaks only of what was granted.
+"""Decides whether a spreadsheet's title, heading or cell describes awards that were granted, not merely proposed.
 
 A text counts as a grant if each of its words is known. Names and purposes can have any words, so a list of
 reservations guards them as well.
@@ -79,7 +79,7 @@ def has_reservation(text: str) -> bool:
 
 
 class GrantReader:
-    """Reads the texts of one province's lists. ``names`` are those of the province, its units and its awards."""
+    """Recognises granted awards in spreadsheet text. ``names`` are those of the province, its units and its awards."""
 
     def __init__(self, names: Iterable[str]) -> None:
         longest_first = sorted(set(filter(None, map(normalize_award_phrase, names))), key=len, reverse=True)
@@ -97,7 +97,7 @@ class GrantReader:
         return bool(match_whole(_LETTERHEAD, words)) or all(map(self._is_understood, clauses))
 
     def is_doubtful_remark(self, text: str) -> bool:
-        """Return whether a free text has a reservation, or speaks of awards in words that are not understood."""
+        """Return whether a remark says that an award is not granted yet, or mentions awards in unknown words."""
         is_about_awards = find_all(_ABOUT_AWARDS, normalize_award_phrase(text))
         return not self.is_grant(text) if is_about_awards else has_reservation(text)
 

@@ -145,5 +145,5 @@ def apply_import_act(
 
 
 def build_process_act(case: HistoryImport, import_act: ImportAct, at: datetime) -> Act:
-    """Build an act of the process, with a key that occurs once in each audit chain."""
+    """Build an act that the system does on an import; its idempotency key lets it occur once per import."""
     return Act(f"{case.chain}:{import_act}", SYSTEM_ACTOR, at)

@@ -1,4 +1,4 @@
-"""Reads the years, ratings, decisions and remarks in lists of earlier awards."""
+"""Parses the years, ratings, decisions and remarks in spreadsheets of earlier awards."""
 
 import re
 from dataclasses import dataclass
@@ -84,12 +84,12 @@ _YEARS = re.compile(
 
 @lru_cache(CACHED_TEXTS)
 def take_years(text: str) -> tuple[str, str]:
-    """Return the years that a text names, as it writes them, and the rest. Take the decision out first."""
+    """Split a text into the years that it names, as written, and the rest. Remove any decision from it first."""
     return ", ".join(_YEARS.findall(text)), _YEARS.sub(" ", text)
 
 
 def is_day_before_period(day: date, year: int, period: str) -> bool:
-    """Return whether a day precedes a year, or the first year of a period such as “2022-2023” that ends with it."""
+    """Return whether ``day`` is before ``year`` or, if ``period`` is a span such as “2022-2023”, its first year."""
     starts = (
         re.findall(rf"(\d{{4}}|\d\d)\D{{1,12}}?(?:{year}|{year % 100:02})\b", period)
         if re.search(r"[-–—/_]|đến", period)

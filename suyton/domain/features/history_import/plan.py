@@ -50,7 +50,7 @@ class HistoryRow:
 
 @dataclass(frozen=True)
 class Overlap:
-    """What this import says about a record, but an earlier import has already added.
+    """The facts and closed years of a record that this import lists, but that an earlier import has already added.
 
     If the earlier import is undone, it stays and belongs to this one.
     """
@@ -185,10 +185,10 @@ def _has_exactly_these_details(record: Subject, identity: SubjectIdentity) -> bo
 
 
 class KnownFacts:
-    """The facts of one person, to which a spreadsheet can add nothing twice."""
+    """An index of one person's facts, used to skip a spreadsheet's duplicate or contradicting facts."""
 
     def __init__(self, recorded: Iterable[RecordedFact]) -> None:
-        """Index the facts that count. Pass none of an undone import, since those may be imported again."""
+        """Index the valid facts and rejected imported ones. Omit an undone import's, which may be imported again."""
         self._known: defaultdict[Hashable, list[Fact]] = defaultdict(list)
         self._levels: dict[int, str] = {}
         for fact in recorded:
@@ -212,7 +212,7 @@ class KnownFacts:
         return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
 
     def link_known_initiatives(self, row: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
-        """Make a row's award also use up the entries of its initiative that the person has under other ids."""
+        """Make the row's awards also use the person's known entries of the same initiatives, under other ids."""
         known = (one for fact in row if isinstance(fact, Initiative) for one in self._known.get(_build_key(fact), ()))
         if not (ids := {one.id for one in known if isinstance(one, Initiative)}):
             return row
@@ -234,7 +234,7 @@ class KnownFacts:
 def list_copies(
     listed: Iterable[ListedFact], record_id: str, of_person: Sequence[RecordedFact]
 ) -> tuple[Honour | Rating, ...]:
-    """List the facts to store as `RecordChange.copies`. An initiative has an id of its own, and would show twice."""
+    """List the honours and ratings that the person already has, but that no import has added to this record yet."""
     counting = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
     imported = KnownFacts(
         fact for fact in of_person if fact.subject_id == record_id and get_import_file_hash(fact.content)
@@ -327,7 +327,7 @@ def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], year
 
 
 def find_complete_years(changes: Iterable[RecordChange]) -> range:
-    """Find the years for which an import's list was complete. Any one of its batches tells."""
+    """Find the years for which an import's spreadsheet was complete. The changes of any one batch are enough."""
     years = {
         year for one in changes for year in (*one.closed_years, *(one.overlap.closed_years if one.overlap else ()))
     }

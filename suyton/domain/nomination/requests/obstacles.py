@@ -1,4 +1,4 @@
-"""The acts that clear what stands in the way of an appraisal."""
+"""The acts on what can block an appraisal: consultations, objections, holds, lateness and allowances."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -375,5 +375,5 @@ class JustifyExcess(OnNomination):
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:
-        """Return whether there is a reason to replace. Only other cases show whether a first one is needed."""
+        """Return whether the open case has a reason to replace. Whether it needs a first one depends on other cases."""
         return case.allowance_reason is not None and not case.is_closed
