@@ -40,8 +40,8 @@ from api.web.invalid_requests import (
     build_validation_error,
     collect_field_errors,
     get_body_type,
-    list_fields_for_unknown_one,
     list_invalid_fields,
+    list_valid_fields_if_unknown_sent,
     pick_validation_message,
     select_own_fields,
 )
@@ -294,7 +294,7 @@ def _pick_api_hint(request: Request, code: str, facts: Facts) -> tuple[str, Fact
         return "request.nearest_url", {"url": url}
     if code == errors.Unknown.code and facts.get("id", "").startswith(f"{facts.get('noun')}:"):
         return "request.chain_for_id", facts
-    if code == faults.RequestInvalid.code and (known := list_fields_for_unknown_one(request, facts)):
+    if code == faults.RequestInvalid.code and (known := list_valid_fields_if_unknown_sent(request, facts)):
         return "request.known_fields", {"known": ", ".join(known)}
     return f"request.hint.{code}", facts
 

@@ -10,7 +10,11 @@ from starlette.responses import Response
 from api.pages.base.act_forms import FileField, FormOptions, allow_uploads_for, build_act_form, submit_act_form
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import Options
-from api.pages.rounds.open_dossiers import describe_open_dossiers, list_round_nominations, require_reason_to_go_on
+from api.pages.rounds.open_dossiers import (
+    describe_open_dossiers,
+    list_round_nominations,
+    require_reason_to_skip_open_dossiers,
+)
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
@@ -108,7 +112,9 @@ def _render_page(
     )
     decision = FormOptions(defaults={"ballot_id": pending.ballot_id if pending else ""}, hidden=["ballot_id"])
     may_act = not isinstance(obstacle, NotAuthorised | WrongStage)
-    may_confirm = may_act and tally is not None and pending is not None and _is_second_person(ctx, case, pending)
+    may_confirm = (
+        may_act and tally is not None and pending is not None and _is_independent_of_count_author(ctx, case, pending)
+    )
     return ctx.render_page(
         "ballot/paper_count.html",
         case_url=build_case_url(case.chain),
@@ -127,7 +133,7 @@ def _render_page(
     )
 
 
-def _is_second_person(ctx: PageContext, case: BlocRound | Sitting, pending: PaperCount) -> bool:
+def _is_independent_of_count_author(ctx: PageContext, case: BlocRound | Sitting, pending: PaperCount) -> bool:
     if isinstance(case, Sitting):
         author = of_sitting.ConfirmPaperCount(ctx.actor, pending.ballot_id).name_author(case, ctx.now)
     else:
@@ -138,7 +144,10 @@ def _is_second_person(ctx: PageContext, case: BlocRound | Sitting, pending: Pape
 @router.post("/rounds/{round_id}/paper-count/acts/{name}")
 @allow_uploads_for(ROUND_REQUESTS)
 async def do_round_paper_count_act(round_id: str, name: str, ctx: SignedIn) -> Response:
-    redisplay, check = partial(show_round_paper_count, round_id, ctx), partial(require_reason_to_go_on, ctx, round_id)
+    redisplay, check = (
+        partial(show_round_paper_count, round_id, ctx),
+        partial(require_reason_to_skip_open_dossiers, ctx, round_id),
+    )
     return await submit_act_form(ctx, f"round:{round_id}", ROUND_REQUESTS, name, redisplay, check=check)
 
 

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query
 
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerProvince, CallerVisibility, get_year_or_default
 from api.schemas import examples
 from api.schemas.request_bodies import Proposal
@@ -44,7 +44,7 @@ def list_nomination_allowances(
 ) -> Listed[AllowanceStatus]:
     """List the allowances that apply to a nomination, and their use. For its unit and the central offices."""
     case = get_unredacted_nomination(queries, visibility, nomination_id)
-    return cut_page(allowances.list_case_allowances(database, visibility, case), page)
+    return paginate_list(allowances.list_case_allowances(database, visibility, case), page)
 
 
 @router.post(
@@ -82,4 +82,4 @@ def list_cases_over_allowance(
 ) -> Listed[CaseOverAllowance]:
     """List the nominations that are over an allowance, with the reason if one was given. A unit sees its own."""
     year = get_year_or_default(caller, province_id, rulebooks, year)  # its released range of years is wider
-    return cut_page(allowances.list_cases_over_allowance(database, visibility, year), page)
+    return paginate_list(allowances.list_cases_over_allowance(database, visibility, year), page)

@@ -3,7 +3,7 @@
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -56,7 +56,7 @@ def list_officer_history(
 ) -> Listed[SealedEntry]:
     """List the changes of officer in order. They form their own chain, so the nomination's revision is unchanged."""
     case = _get_case_for_central_office(queries, visibility, nomination_id)
-    return cut_page(queries.list_chain_entries(build_casework_chain(case.id), visibility), page)
+    return paginate_list(queries.list_chain_entries(build_casework_chain(case.id), visibility), page)
 
 
 @router.get(
@@ -75,7 +75,7 @@ def list_possible_copies(
 ) -> Listed[CopyHint]:
     """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
     case = get_visible_nomination(queries, visibility, nomination_id)
-    return cut_page(list_copy_hints(database, case, visibility, caller.actor, caller.at), page)
+    return paginate_list(list_copy_hints(database, case, visibility, caller.actor, caller.at), page)
 
 
 add_act_routes(router, [AssignOfficer, ReleaseOfficer])

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Path
 
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerVisibility, RecordsAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -36,7 +36,7 @@ def _add_history_route(case_type: str, find_case: Callable[[CaseQueries, Visibil
     ) -> Listed[SealedEntry]:
         """List the case's hash-chained audit entries in order, as far as the caller may read them."""
         case = find_case(records, visibility, case_id)
-        return cut_page(records.list_chain_entries(case.chain, visibility), page)
+        return paginate_list(records.list_chain_entries(case.chain, visibility), page)
 
 
 _add_history_route("round", get_visible_round)

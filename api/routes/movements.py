@@ -3,7 +3,7 @@
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import AsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -19,7 +19,7 @@ router = APIRouter(prefix="/movements", tags=["movements"], route_class=JsonRout
 @router.get("", summary="The movements", responses=describe_list(examples.MOVEMENT))
 def list_movements(caller: SignedIn, database: DatabaseDep, on: AsOf, page: OptionalPage) -> Listed[Movement]:
     """List all movements, latest end date first."""
-    return cut_page(database.movements.list_movements(on), page)
+    return paginate_list(database.movements.list_movements(on), page)
 
 
 add_case_creation_route(

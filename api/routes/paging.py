@@ -1,7 +1,7 @@
 """Paging of the JSON API's collections: each takes ``cursor`` and ``page_size``.
 
 A list that can grow long takes `RequestedPage`, and the database cuts the page. A short list takes `OptionalPage`: it
-is read whole, and `cut_page` cuts it only if the caller asks for a page.
+is read whole, and `paginate_list` cuts it only if the caller asks for a page.
 """
 
 from collections.abc import Iterable
@@ -65,7 +65,7 @@ async def _get_optional_page(
 OptionalPage = Annotated[OptionalPageParams, Depends(_get_optional_page)]
 
 
-def cut_page(items: Iterable[T], page: OptionalPageParams) -> Listed[T]:
+def paginate_list(items: Iterable[T], page: OptionalPageParams) -> Listed[T]:
     """Return one page of an in-memory list; raise CursorInvalid if the cursor's item is no longer in the list."""
     whole = list(items)
     start = _find_position(whole, page.cursor) if page.cursor else 0

@@ -9,7 +9,7 @@ from starlette.concurrency import run_in_threadpool
 
 from api.errors import CsrfMissing, SignInRefused, TooManyAttempts
 from api.routes.next_acts import add_links_to_tasks
-from api.routes.paging import OptionalPage, RequestedPage, cut_page
+from api.routes.paging import OptionalPage, RequestedPage, paginate_list
 from api.routes.query_params import CallerVisibility, narrow_to_case
 from api.schemas import examples
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
@@ -134,7 +134,7 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
 @router.get("/tokens", name="tokens", summary="My tokens", responses=describe_list(examples.TOKEN))
 def list_own_api_tokens(caller: SignedIn, database: DatabaseDep, page: OptionalPage) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return cut_page(database.credentials.list_api_tokens(caller.account.id), page)
+    return paginate_list(database.credentials.list_api_tokens(caller.account.id), page)
 
 
 @router.delete(
@@ -155,7 +155,7 @@ def list_own_tasks(
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
     found = {one.task: one.agencies for one in queries.list_todos(caller.actor, caller.at)}
     dues = DeadlineSources(queries, rulebooks)
-    return cut_page(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
+    return paginate_list(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
 
 
 @work_router.get(

@@ -41,22 +41,22 @@ def build_validation_error(message: str, *location: str) -> RequestValidationErr
     return RequestValidationError([{"type": "value_error", "loc": location, "msg": message}])
 
 
-async def reject_endless_lists(request: Request) -> None:
+async def reject_oversized_json_collections(request: Request) -> None:
     """Refuse JSON with an overlong array or object, because validation would describe each of its invalid items."""
     if len(await request.body()) <= MOST_FIELDS:
         return
     with suppress(ValueError, RecursionError):  # FastAPI refuses what is not JSON
-        for location in _find_endless_lists(await request.json(), ("body",)):
+        for location in _find_oversized_json_collections(await request.json(), ("body",)):
             raise build_validation_error(f"has more than {MOST_FIELDS} items", *location)
 
 
-def _find_endless_lists(value: Any, location: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
+def _find_oversized_json_collections(value: Any, location: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
     if not isinstance(value, list | dict):
         return
     if len(value) > MOST_FIELDS:
         yield location
     for name, one in value.items() if isinstance(value, dict) else enumerate(value):
-        yield from _find_endless_lists(one, (*location, str(name)))
+        yield from _find_oversized_json_collections(one, (*location, str(name)))
 
 
 def collect_field_errors(error: RequestValidationError) -> Facts:
@@ -99,7 +99,7 @@ def get_body_type(request: Request) -> Any:
     return field and field.field_info.annotation
 
 
-def list_fields_for_unknown_one(request: Request, facts: Facts) -> list[str]:
+def list_valid_fields_if_unknown_sent(request: Request, facts: Facts) -> list[str]:
     """List the fields that the request body accepts if the caller sent an unknown field; otherwise none."""
     has_unknown = any(place.count(".") == 1 and why == UNKNOWN_FIELD_MESSAGE for place, why in facts.items())
     return [*getattr(get_body_type(request), "model_fields", ())] if has_unknown else []

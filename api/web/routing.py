@@ -14,7 +14,7 @@ from fastapi.routing import APIRoute
 from starlette.concurrency import run_in_threadpool
 
 from api.web.container import end_read_snapshot
-from api.web.invalid_requests import reject_endless_lists
+from api.web.invalid_requests import reject_oversized_json_collections
 from api.web.translated_reasons import translate_response
 from api.web.unknown_params import (
     IGNORED_HEADER,
@@ -53,14 +53,16 @@ class JsonRoute(SnapshotRoute):
     @cached_property
     def _single_valued_names(self) -> frozenset[str]:
         params = get_flat_params(self.dependant)
-        return self.query_param_names - {one.alias for one in params if _takes_many(one.field_info.annotation)}
+        return self.query_param_names - {
+            one.alias for one in params if _is_collection_type_hint(one.field_info.annotation)
+        }
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handle = super().get_route_handler()
 
         async def check_and_handle(request: Request) -> Response:
             if self.body_field and "json" in request.headers.get("content-type", ""):
-                await reject_endless_lists(request)
+                await reject_oversized_json_collections(request)
             if unknown := [name for name in request.query_params if name not in self.query_param_names]:
                 names_elsewhere = {name for route in get_json_routes(request) for name in route.query_param_names}
                 reject_misleading_params(request, unknown, self.query_param_names, names_elsewhere)
@@ -74,8 +76,8 @@ class JsonRoute(SnapshotRoute):
         return check_and_handle
 
 
-def _takes_many(hint: Any) -> bool:
-    return get_origin(hint) in {list, tuple, set} or any(map(_takes_many, get_args(hint)))
+def _is_collection_type_hint(hint: Any) -> bool:
+    return get_origin(hint) in {list, tuple, set} or any(map(_is_collection_type_hint, get_args(hint)))
 
 
 def get_json_routes(request: Request) -> Sequence[JsonRoute]:

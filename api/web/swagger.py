@@ -108,7 +108,7 @@ def build_swagger_document(published: Json, occasion: Occasion, *, is_route_only
     document["info"] |= {"title": "Suy Tôn", "description": INTRODUCTION + hint}
     del document["externalDocs"]
     if is_route_only:
-        _keep_only_route(document)
+        _keep_only_walkthrough_operations(document)
     document["components"]["securitySchemes"] = SECURITY_SCHEMES
     return document
 
@@ -173,7 +173,7 @@ def _build_proposal_form(fields: Json) -> Json:
     }
 
 
-def _keep_only_route(document: Json) -> None:
+def _keep_only_walkthrough_operations(document: Json) -> None:
     """Keep only the operations in `ROUTE_SECTIONS`, grouped and ordered as there, and the components that they use."""
     found = {
         spec["operationId"]: (path, method, spec)

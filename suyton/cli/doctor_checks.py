@@ -17,7 +17,7 @@ import httpx
 from temporalio.client import Client, WorkflowFailureError
 
 from api.services.background.service_health import HealthProblem, ServiceHealth
-from api.services.temporal.full_repair import list_owed
+from api.services.temporal.full_repair import list_pending_messages_and_counts
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.mirrored_files import MirroredFiles
@@ -282,9 +282,9 @@ class ServiceChecks(ExitStack):
 
     def _check_messages_and_counts(self) -> Iterator[Diagnosis]:
         database = self._get_database()
-        if owed := list_owed(database):
+        if owed := list_pending_messages_and_counts(database):
             time.sleep(OWED_FOR_SECONDS)
-            owed = tuple(one for one in list_owed(database) if one in owed)
+            owed = tuple(one for one in list_pending_messages_and_counts(database) if one in owed)
         stalled = {one.chain for one in owed if one.gap is Gap.UNHEARD}
         backlogs = database.messages.list_backlogs()
         for oldest in ([one for one in backlogs if one.sender in stalled] or backlogs)[:1]:

@@ -11,7 +11,12 @@ from pathlib import Path
 import click
 from temporalio.client import Client, WorkflowFailureError
 
-from api.services.temporal.full_repair import RepairReport, list_owed, repair_all, wait_until_nothing_is_owed
+from api.services.temporal.full_repair import (
+    RepairReport,
+    list_pending_messages_and_counts,
+    repair_all,
+    wait_for_pending_messages_and_counts,
+)
 from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
@@ -114,7 +119,10 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
 
 
 async def _only_look(database: Database, repairs: WorkflowRepairer) -> RepairReport:
-    found = (*await repairs.list_out_of_sync_cases(), *await asyncio.to_thread(list_owed, database))
+    found = (
+        *await repairs.list_out_of_sync_cases(),
+        *await asyncio.to_thread(list_pending_messages_and_counts, database),
+    )
     found += await asyncio.to_thread(find_stranding_lists, database)
     return RepairReport(found, found, keyless_ballots=await repairs.list_ballots_without_key())
 
@@ -128,7 +136,7 @@ async def repair_cases(
     if report.remaining or not (stranding := await asyncio.to_thread(find_stranding_lists, database, settling)):
         return report
     await asyncio.to_thread(database.upgrades.store_unsent_messages_of, [one.chain for one in stranding])
-    remaining = await wait_until_nothing_is_owed(database, repairs)
+    remaining = await wait_for_pending_messages_and_counts(database, repairs)
     remaining += await asyncio.to_thread(find_stranding_lists, database, settling)
     return replace(report, found=(*report.found, *stranding), remaining=remaining)
 

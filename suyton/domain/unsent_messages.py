@@ -40,7 +40,7 @@ def list_unsent_acts_of_round(
             one for one in nominations if one.id not in changed_ids or one.stage is NominationStage.IN_BALLOT
         ]
     for one in nominations:
-        placing = _find_placing(round_, one) if one.id in candidates else None
+        placing = _find_act_adding_to_ballot(round_, one) if one.id in candidates else None
         result = results.get(one.id)
         if placing:
             yield one.id, placing
@@ -58,7 +58,7 @@ def list_unsent_acts_of_round(
         yield from round_outcomes.list_acts_on_report(round_, waiting)
 
 
-def _find_placing(round_: BlocRound, candidate: Nomination) -> ListAct | None:
+def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> ListAct | None:
     """Return the act that puts a candidate on its ballot, or None if the candidate is not waiting for it."""
     if candidate.stage is NominationStage.IN_BLOC:
         round_ = replace(round_, second=None)
@@ -104,7 +104,7 @@ def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nominati
             yield from (act for act in batch.acts if batch.reopens or act[0] in ids)
 
 
-def list_unheard_withdrawals(
+def list_unsent_withdrawals(
     case: BlocRound | Sitting | Decision, nominations: Sequence[Nomination], changed_ids: Collection[str]
 ) -> Iterator[Nomination]:
     """Yield the nominations that an open list still includes, although they have left it or could not join it."""

@@ -50,7 +50,7 @@ def build_links(case):
     container = SimpleNamespace(
         database=SimpleNamespace(subject_records=SimpleNamespace(file=lambda _: SimpleNamespace(facts=[ITEM]))),
         wording=WORDING,
-        records=SimpleNamespace(get_case=lambda chain: case),
+        case_queries=SimpleNamespace(get_case=lambda chain: case),
     )
     app = SimpleNamespace(state=SimpleNamespace(container=container, json_routes=ROUTES))
     return ActLinks(SimpleNamespace(app=app, cookies={}, headers={}))

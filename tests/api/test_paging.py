@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.routes.paging import OptionalPageParams, cut_page
+from api.routes.paging import OptionalPageParams, paginate_list
 from api.routes.routers import ROUTES
 from api.schemas.responses import Listed
 from suyton.domain.errors import CursorInvalid
@@ -43,15 +43,15 @@ async def test_a_collection_that_came_whole_still_does(auditor):
 
 
 def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():
-    first = cut_page("abcde", OptionalPageParams("", 2))
-    assert cut_page("cde", OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
+    first = paginate_list("abcde", OptionalPageParams("", 2))
+    assert paginate_list("cde", OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
     with pytest.raises(CursorInvalid):
-        cut_page("abde", OptionalPageParams(first.next_cursor, 2))
+        paginate_list("abde", OptionalPageParams(first.next_cursor, 2))
 
 
 def test_equal_items_do_not_make_the_pages_endless():
     equal = "aaa"
-    last = cut_page(equal, OptionalPageParams(cut_page(equal, OptionalPageParams("", 2)).next_cursor, 2))
+    last = paginate_list(equal, OptionalPageParams(paginate_list(equal, OptionalPageParams("", 2)).next_cursor, 2))
     assert (last.items, last.next_cursor) == (["a"], "")
 
 

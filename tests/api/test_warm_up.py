@@ -13,7 +13,7 @@ from tests.support.in_process import build_app
 async def test_no_template_is_read_once_the_application_is_warm(sqlite_database, tmp_path):
     app = await build_app(sqlite_database, tmp_path)
     environment = get_jinja_environment().overlay()
-    app.state.container = replace(app.state.container, environment=environment)
+    app.state.container = replace(app.state.container, templates=environment)
     environment.loader = FileSystemLoader(TEMPLATES)
     await warm_up(app)
     environment.loader.searchpath.clear()

@@ -12,10 +12,10 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.unsent_messages import (
-    list_unheard_withdrawals,
     list_unsent_acts_of_decision,
     list_unsent_acts_of_round,
     list_unsent_acts_of_sitting,
+    list_unsent_withdrawals,
 )
 from tests.domain.ballot.counted_cases import ITEM, ROUND, RULES, of_one
 from tests.domain.cases import NOW, award_rule, build_nomination, build_rulebook, decision, sitting
@@ -55,8 +55,8 @@ def test_a_round_owes_what_its_nomination_lacks(case):
 def test_a_candidate_that_has_acted_since_and_is_not_on_the_ballot_is_taken_off_it():
     case = build_nomination(S.IN_BLOC)
     assert names(list_unsent_acts_of_round(VOTING, [case], [case.id], RULES)) == []
-    assert list(list_unheard_withdrawals(VOTING, [case], [case.id])) == [case]
-    assert list(list_unheard_withdrawals(replace(VOTING, withdrawn=TAKEN_OFF), [case], [case.id])) == []
+    assert list(list_unsent_withdrawals(VOTING, [case], [case.id])) == [case]
+    assert list(list_unsent_withdrawals(replace(VOTING, withdrawn=TAKEN_OFF), [case], [case.id])) == []
 
 
 def test_only_an_award_for_the_leading_unit_ends_the_others():

@@ -16,7 +16,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.request import Request
 
 AT = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
-SERVICES = {"openings", "signing", "enricher", "accounts", "assignments", "certificates"}
+SERVICES = {"opener", "signing", "enricher", "accounts", "assignments", "certificates"}
 SERVICES |= {"exemplars", "movements", "province", "subscriptions", "units", "votes"}
 
 

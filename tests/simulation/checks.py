@@ -261,7 +261,7 @@ class Checks:
             for day in earlier:  # a wait went through these days, and nobody saw how they ended
                 days.pop(day, None)
             days[last] = case
-        if case.destroyed_at and case.subject_id not in self._view.case_queries:
+        if case.destroyed_at and case.subject_id not in self._view.records:
             self._record_names.pop(case.subject_id, None)
             return
         record = self._view.database.subject_records.record(case.honoured_id)

@@ -184,7 +184,7 @@ class Director:
         """Write a list of earlier awards with the same row about each of these records."""
         view = self._run.view
         form = Form(_Typical(), view, MOVES["history_import.import_history"], None, "", 0, self._run.now)
-        rows = [write_row(form, view.case_queries[one], year, **cells) for one in record_ids]
+        rows = [write_row(form, view.records[one], year, **cells) for one in record_ids]
         return paste_rows(form, rows)["pasted"]
 
 

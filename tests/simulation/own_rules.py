@@ -97,7 +97,7 @@ class OwnRules:
         holders = set()
         for fact in self.list_outside_awards(pool):
             person = persons.find_person(min(fact.record_ids))
-            is_here = all(pool.unit_id in {"", self._view.case_queries[one].unit_id} for one in person)
+            is_here = all(pool.unit_id in {"", self._view.records[one].unit_id} for one in person)
             has_case = any(one.honoured_id in person for one in cases)
             if is_here and not has_case and fact in persons.list_earlier_awards(person):
                 holders.add(person)
@@ -114,10 +114,10 @@ class OwnRules:
 
     def list_outside_awards(self, pool: Pool) -> list[Fact]:
         """List the imported and declared awards that can take a place of the pool."""
-        queries = self._view.case_queries
+        records = self._view.records
         return [
             one
             for one in self._persons.list_possible_facts()
             if (one.what, one.year) == (pool.award_id, pool.year) and not one.is_of_other_body
-            if any(pool.unit_id in {"", *self._persons.list_unit_ids(id_)} for id_ in one.record_ids & queries.keys())
+            if any(pool.unit_id in {"", *self._persons.list_unit_ids(id_)} for id_ in one.record_ids & records.keys())
         ]

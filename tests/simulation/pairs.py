@@ -46,7 +46,7 @@ def list_pairs_met(step: Step, receipt: dict[str, Any], view: View, persons: Per
         entries = [one for one in view.entries if one.chain.startswith("subject:")]
         ids = {id_ for one in entries for id_ in (one.chain.partition(":")[2], one.facts.get("earlier_record", ""))}
         if disturbance == "move":  # only a unit stands in a bloc, and it cannot move; its people can
-            ids |= {view.case_queries[one].unit_id for one in ids & view.case_queries.keys()}
+            ids |= {view.records[one].unit_id for one in ids & view.records.keys()}
         met = [one for one in cases if persons.find_person(one.honoured_id) & ids]
     return {(disturbance, find_stage(one, view)) for one in met}
 

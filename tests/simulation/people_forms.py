@@ -42,7 +42,7 @@ def list_papers(award: str, kind: str) -> tuple[str, ...]:
 
 
 def list_people(form: "Form") -> list[Any]:
-    return [one for one in form.view.case_queries.values() if one.kind == "individual" and one.unit_id in UNITS]
+    return [one for one in form.view.records.values() if one.kind == "individual" and one.unit_id in UNITS]
 
 
 def list_awards(form: "Form") -> list[str]:
@@ -89,9 +89,9 @@ def list_earlier_awards(form: "Form") -> dict[str, Any]:
     """Paste rows about the nominees of the target nomination and of a few others, and about other people."""
     if "pasted" in form.given:
         return paste_rows(form, [])
-    cases = [one for one in form.view.list_states("nomination") if one.honoured_id in form.view.case_queries]
+    cases = [one for one in form.view.list_states("nomination") if one.honoured_id in form.view.records]
     cases = form.rng.sample(cases, min(len(cases), 3))
-    if form.case and form.case.state.honoured_id in form.view.case_queries:
+    if form.case and form.case.state.honoured_id in form.view.records:
         cases[0] = form.case.state
     cases = form.given.get("about", cases)
     case = next(iter(cases), None)
@@ -103,7 +103,7 @@ def list_earlier_awards(form: "Form") -> dict[str, Any]:
 
 def _write_row_about(form: "Form", case: Any) -> str:
     """Copy the case's own award, as an office's list would have it, or give its nominee that award of another year."""
-    record = form.view.case_queries[case.honoured_id]
+    record = form.view.records[case.honoured_id]
     if case.decision_number and case.decided_at and form.chance(0.7):
         award = next((one for one in form.view.read_facts() if one.content.get("nomination_id") == case.id), None)
         day = date.fromisoformat(award.content["decided_on"]) if award else None
@@ -132,14 +132,14 @@ class _Stranger:
 
 def _write_any_row(form: "Form", case: Any) -> str:
     """Write a row that mostly competes with the case for a place, or repeats what was declared."""
-    queries = form.view.case_queries
+    records = form.view.records
     declared = [
         one for one in form.view.read_facts() if one.standing == "declared" and one.kind in {"honour", "rating"}
     ]
     if declared and form.chance(0.7):
         fact = form.pick(declared)
         said = fact.content.get("award_id", ""), fact.content.get("level", "")
-        return write_row(form, queries[fact.subject_id], fact.year, *said)
+        return write_row(form, records[fact.subject_id], fact.year, *said)
     people = list_people(form)
     unit_id = case.unit_id if case and case.unit_id in UNITS else form.pick(UNITS)
     record = form.pick(people) if people and form.chance(0.45) else _Stranger(form, unit_id)
@@ -194,7 +194,7 @@ def declare(form: "Form") -> dict[str, Any]:
 
 def pick_duplicate(form: "Form") -> str:
     """Pick another record, mostly a namesake's."""
-    others = [one for one in form.view.case_queries.values() if one.id not in {form.case.id, one.unit_id}]
+    others = [one for one in form.view.records.values() if one.id not in {form.case.id, one.unit_id}]
     namesakes = [one for one in others if one.name == form.state.name]
     return form.pick(namesakes if namesakes and form.chance(0.9) else others).id
 

@@ -76,7 +76,7 @@ class Persons:
 
     def list_unit_ids(self, record_id: str) -> set[str]:
         """List the units that have a record of this person, and their successors."""
-        unit_ids = {self._view.case_queries[one].unit_id for one in self.find_person(record_id)}
+        unit_ids = {self._view.records[one].unit_id for one in self.find_person(record_id)}
         return unit_ids | {self._offices.successor_ids.get(one, one) for one in unit_ids}
 
     def list_cases(self, person: frozenset[str], *stages: str) -> list[Any]:
@@ -167,7 +167,7 @@ class Persons:
             fact.is_of_other_body = body not in {"", unit_name}
             yield (
                 fact,
-                {one.id for one in self.list_namesakes(name, units[unit_name], self._view.case_queries.values())},
+                {one.id for one in self.list_namesakes(name, units[unit_name], self._view.records.values())},
             )
 
     def list_namesakes(self, name: str, unit_id: str, records: Iterable[Any]) -> list[Any]:
@@ -178,7 +178,7 @@ class Persons:
         return [one for one in records if one.name == name and one.unit_id in unit_ids]
 
     def _forget_deleted_records(self) -> None:
-        kept = self._view.case_queries.keys()
+        kept = self._view.records.keys()
         self.earlier_ids = {later: earlier for later, earlier in self.earlier_ids.items() if {later, earlier} <= kept}
         for fact in self._facts.values():
             fact.record_ids = fact.record_ids & kept

@@ -195,7 +195,7 @@ class Run:
 
     async def _send(self, step: Step) -> dict[str, Any]:
         view, checks = self.view, self._checks
-        before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.case_queries
+        before = view.actors.get(step.login), view.states.get(step.chain), view.tasks, view.records
         is_hindered = checks.is_count_hindered()
         meets_damage = self.is_damaged or step.damage is not None
         self._world.stall_at_write(step.stalls_at_write)

@@ -43,7 +43,7 @@ class View:
         """Those written since the refresh before; so are the notices."""
         self.notices: list[NoticeRow] = []
         self.tasks: list[TaskRow] = []
-        self.case_queries: dict[str, SubjectRow] = {}
+        self.records: dict[str, SubjectRow] = {}
         self.own_award_ids: set[str] = set()
         self._last_ids = {EntryRow: 0, NoticeRow: 0}
         self.refresh()
@@ -53,7 +53,7 @@ class View:
             self.entries = self._read_new(session, EntryRow)
             self.notices = self._read_new(session, NoticeRow)
             tasks = session.scalars(select(TaskRow)).all()
-            self.case_queries = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
+            self.records = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
         self.own_award_ids |= {one.facts["award"] for one in self.entries if one.tag == "administrator:award:set"}
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
         for chain in filter(is_workflow_case_chain, self.touched):

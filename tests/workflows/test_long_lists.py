@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from api.services.temporal.full_repair import list_owed, wait_until_nothing_is_owed
+from api.services.temporal.full_repair import list_pending_messages_and_counts, wait_for_pending_messages_and_counts
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import AlreadySigned
@@ -169,7 +169,7 @@ async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
     await office.send_update(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
     await assert_progress_reaches(office, chain, BATCH)
     await office.client.get_workflow_handle(chain).terminate("by mistake")
-    assert list_owed(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
-    assert await wait_until_nothing_is_owed(office.database, office.repairs) == ()
+    assert list_pending_messages_and_counts(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
+    assert await wait_for_pending_messages_and_counts(office.database, office.repairs) == ()
     await office.wait_for_stage(names, "awaiting_council")
     assert {len(tags(office, one)) for one in names} == {4}

@@ -79,7 +79,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
             async with self._signal_lock:
                 delivered = await asyncio.gather(*(send(*one) for one in batch))
             if not self._stores_messages:
-                await compatibility.withdraw_unreached(self, acts, batch, delivered)
+                await compatibility.withdraw_ended_if_undelivered(self, acts, batch, delivered)
 
         await self._signal_queue.send_or_queue(acts, send_batch)
 

@@ -9,7 +9,7 @@ from api.errors import TooManyRequests
 from api.features.exemplars import queries as reading
 from api.features.exemplars.schemas import EXEMPLAR
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerVisibility, YearOrDefault, rate_limit_public_reads
 from api.schemas.examples import AT
 from api.schemas.responses import Listed
@@ -44,7 +44,7 @@ def list_published_exemplars(
     container: AppContainer, filters: Annotated[ExemplarFilter, Depends()], page: OptionalPage
 ) -> Listed[ShownExemplar]:
     """List all published exemplars, the most widely applied first. `q` ignores diacritics."""
-    return cut_page(filters.filter_and_sort(reading.list_published_exemplars(container)), page)
+    return paginate_list(filters.filter_and_sort(reading.list_published_exemplars(container)), page)
 
 
 @router.get(
@@ -81,13 +81,13 @@ def list_exemplar_suggestions(
     year: YearOrDefault, visibility: CallerVisibility, database: DatabaseDep, page: OptionalPage
 ) -> Listed[ExemplarSuggestion]:
     """List those who lead a bloc by score or were praised by several bodies. For the central offices."""
-    return cut_page(database.exemplars.suggest_exemplars(year, visibility), page)
+    return paginate_list(database.exemplars.suggest_exemplars(year, visibility), page)
 
 
 @router.get("", summary="The models of the units that I may read", responses=describe_list(EXEMPLAR))
 def list_exemplars(visibility: CallerVisibility, container: AppContainer, page: OptionalPage) -> Listed[Exemplar]:
     """List all readable exemplars at any stage, most recent stage change first."""
-    return cut_page(reading.list_exemplars_of_visible_units(container, visibility), page)
+    return paginate_list(reading.list_exemplars_of_visible_units(container, visibility), page)
 
 
 @router.get("/{exemplar_id}", summary="A model", responses=describe(EXEMPLAR, errors.Unknown))

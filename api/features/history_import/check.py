@@ -13,7 +13,7 @@ from api.features.history_import.differences import list_differences
 from api.features.history_import.labels import FACTS
 from api.features.history_import.people import SAME_PERSON, ask_about_namesakes
 from api.features.history_import.rows import HistoryRowReader
-from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.history_import.setting import HistoryImportContext, UnitFinder
 from api.features.list_import.import_steps import format_grouped_cell_errors
 from api.features.list_import.list_preview import ListPreview, PlannedChange, RowFilter
 from api.features.list_import.list_review import RowResult, SpreadsheetFindings, check_column_mapping
@@ -44,7 +44,7 @@ class CheckStep(StrEnum):
 class HistoryCheck:
     """The input for checking a spreadsheet of earlier awards, apart from the records in the database."""
 
-    setting: HistorySetting
+    setting: HistoryImportContext
     mapping: SpreadsheetMapping
     saved: Mapping[str, SavedMapping]
     """The corrections to earlier spreadsheets, by the unit whose spreadsheets they were."""

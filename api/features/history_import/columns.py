@@ -10,7 +10,7 @@ from api.features.history_import import labels
 from api.features.history_import.labels import NAME
 from api.features.history_import.layout import HistoryLayout
 from api.features.history_import.row_facts import split_award_cell
-from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.history_import.setting import HistoryImportContext, UnitFinder
 from api.features.list_import.proposal_columns import (
     POST_CLUES,
     build_honorific_column,
@@ -23,7 +23,7 @@ from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.features.history_import import phrases as history_phrases
-from suyton.domain.features.history_import.grants import GrantReader, has_reservation
+from suyton.domain.features.history_import.grants import GrantReader, says_not_yet_granted
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
 from suyton.domain.record.award_names import index_awards_by_name
@@ -58,7 +58,7 @@ _LETTER_OF_PRAISE = re.compile(r"(?is)(gi[ấa]y khen|gk)\b(.*)")
 class HistoryFormat:
     """Builds the spreadsheet format for a province's earlier awards, and parses its province-specific cells."""
 
-    def __init__(self, setting: HistorySetting, mapping: SpreadsheetMapping) -> None:
+    def __init__(self, setting: HistoryImportContext, mapping: SpreadsheetMapping) -> None:
         self._setting, self._mapping = setting, mapping
         self.units = UnitFinder(setting)
         names = (
@@ -199,7 +199,7 @@ class HistoryFormat:
                 self._heading("kind"),
                 choices=self._map_labels("commendation_kind", CommendationKind),
                 guess=history_phrases.guess_commendation_kind,
-                clues=Clues("loại hình", recognize=_is_never_typical, repeats=True),
+                clues=Clues("loại hình", recognize=_recognize_no_cell, repeats=True),
                 shown_under="award",
             ),
             Column(
@@ -234,7 +234,7 @@ class HistoryFormat:
                 guess=history_phrases.guess_initiative_scope,
                 clues=Clues(
                     "phạm vi|cấp (sáng kiến|công nhận)",
-                    recognize=_is_never_typical,
+                    recognize=_recognize_no_cell,
                     read_label=labels.read_scope_label,
                     repeats=True,
                 ),
@@ -290,7 +290,7 @@ class HistoryFormat:
     def _read_award(self, text: str) -> Reading:
         if text in self._award_choices or text in self._award_choices.values():
             return Read(self._award_choices.get(text, text))
-        if UNCLEAR_MARK in text or has_reservation(text):
+        if UNCLEAR_MARK in text or says_not_yet_granted(text):
             return NotUnderstood()
         if known := self._award_ids.get(canonicalize_award_name(text)):
             return Read(known)
@@ -431,6 +431,6 @@ class HistoryFormat:
         return shorter if isinstance(reading, Read) and reading == self._read_award(shorter) else award
 
 
-def _is_never_typical(_text: str) -> bool:
+def _recognize_no_cell(_text: str) -> bool:
     """Return False, so that a column is never detected by its cells: “Cấp tỉnh” or “Đột xuất” occur in others too."""
     return False

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
-from api.features.history_import.setting import HistorySetting
+from api.features.history_import.setting import HistoryImportContext
 from api.features.list_import.list_preview import PlannedChange
 from suyton.domain.features.history_import.plan import HistoryRow, ListedFact, RecordChange
 from suyton.domain.record.fact_acts import Subject
@@ -29,7 +29,7 @@ class _DescribedFact(NamedTuple):
 
 
 def list_differences(
-    setting: HistorySetting,
+    setting: HistoryImportContext,
     stored: Iterable[RecordChange],
     rows: Iterable[HistoryRow],
     waiting_names: Collection[str],
@@ -63,7 +63,7 @@ def list_differences(
 
 
 def _compare_namesakes(
-    setting: HistorySetting,
+    setting: HistoryImportContext,
     before: list[tuple[Subject, _DescribedFact]],
     today: list[tuple[SubjectIdentity, _DescribedFact]],
     needs_birth: bool,
@@ -99,17 +99,17 @@ def _fits(identity: SubjectIdentity, record: Subject) -> bool:
     )
 
 
-def _describe_recipient(setting: HistorySetting, one: Subject | SubjectIdentity) -> str:
+def _describe_recipient(setting: HistoryImportContext, one: Subject | SubjectIdentity) -> str:
     unit = setting.unit_names[one.unit_id][0] if one.unit_id in setting.unit_names else setting.say("list.no_unit")
     details = setting.get_label("subject_kind", one.kind), format_birth(one.birth), one.workplace, unit
     return f"{one.name} ({', '.join(filter(None, details))})"
 
 
-def _describe_fact(setting: HistorySetting, fact: ListedFact) -> _DescribedFact:
-    return _DescribedFact(_word_fact(setting, fact), "" if isinstance(fact, Rating) else fact.decided_by)
+def _describe_fact(setting: HistoryImportContext, fact: ListedFact) -> _DescribedFact:
+    return _DescribedFact(_format_listed_fact(setting, fact), "" if isinstance(fact, Rating) else fact.decided_by)
 
 
-def _word_fact(setting: HistorySetting, fact: ListedFact) -> str:
+def _format_listed_fact(setting: HistoryImportContext, fact: ListedFact) -> str:
     if isinstance(fact, Honour):
         day = f"{fact.decided_on:%d/%m/%Y}" if fact.decided_on else ""
         return ", ".join(

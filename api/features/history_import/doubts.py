@@ -9,7 +9,7 @@ from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.row_kinds import Labels
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
-from suyton.domain.features.history_import.grants import GrantReader, has_reservation
+from suyton.domain.features.history_import.grants import GrantReader, says_not_yet_granted
 from suyton.domain.features.history_import.phrases import says_revoked
 from suyton.domain.text.phrases import match_start
 
@@ -32,7 +32,7 @@ class GrantDoubts:
         self._table, self._grants = table, grants
         self._list_label_doubts = cache(self._find_doubt_of_each_label)
         unread = table.header.texts.keys() - table.columns.keys() - set(table.hidden_columns)
-        self._outcomes = {c: self._says_granted(c) for c in unread if self._has_heading(c, _OUTCOME)}
+        self._outcomes = {c: self._has_any_granted_outcome(c) for c in unread if self._has_heading(c, _OUTCOME)}
         """Whether each column of outcomes says of any row that it was granted."""
         self._remarks = {c: self._count_unknown_remarks(c) for c in self._list_remark_columns()}
         self._shared = [] if table.header.is_template else list(self._list_table_doubts())[:1]
@@ -43,7 +43,7 @@ class GrantDoubts:
     def _has_heading(self, column: int, pattern: str) -> bool:
         return any(match_start(pattern, normalize_heading_text(text)) for text in self._table.header.texts[column])
 
-    def _says_granted(self, column: int) -> bool:
+    def _has_any_granted_outcome(self, column: int) -> bool:
         texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
         return any(not self._find_outcome_doubt(column, text) for text in texts if _is_short(text))
 
@@ -65,10 +65,12 @@ class GrantDoubts:
         table = self._table
         if self._grants.is_doubtful_remark(table.sheet):
             yield table.sheet
-        yield from filter(has_reservation, (self._get_heading(c) for c in table.columns if table.columns[c] == NAME))
+        yield from filter(
+            says_not_yet_granted, (self._get_heading(c) for c in table.columns if table.columns[c] == NAME)
+        )
         below = takewhile(lambda row: row.reason, reversed(table.rows))
         notes = (row.text for row in below if row.reason in {"note", "total"})
-        yield from (text for text in notes if has_reservation(text) and not text.isupper())  # or the next title
+        yield from (text for text in notes if says_not_yet_granted(text) and not text.isupper())  # or the next title
 
     def list_heading_doubts(self, fact_column: int, detail_columns: Iterable[int]) -> list[str]:
         """List the doubtful headings of a fact's columns, except those whose field the user has chosen."""
@@ -97,14 +99,14 @@ class GrantDoubts:
             list(filter(self._grants.is_doubtful_remark, note)),
         ]
         doubtful[0] += self._shared
-        return [max(texts, key=has_reservation) for texts in doubtful if texts]
+        return [max(texts, key=says_not_yet_granted) for texts in doubtful if texts]
 
     def _find_cell_doubt(self, column: int, text: str, has_decision: bool) -> str:
         """Judge an unread cell. Unless a decision's number shows the grant, a remark must be understood whole."""
         if column in self._outcomes and _is_short(text):
             return self._find_outcome_doubt(column, text)
         if column not in self._remarks:
-            return text if column not in self._table.columns and _is_short(text) and has_reservation(text) else ""
+            return text if column not in self._table.columns and _is_short(text) and says_not_yet_granted(text) else ""
         if self._grants.is_doubtful_remark(text):
             return text
         if has_decision or not self._is_unknown_remark(text):
@@ -114,7 +116,7 @@ class GrantDoubts:
     def _find_outcome_doubt(self, column: int, text: str) -> str:
         heading = self._get_heading(column)
         if TICK.fullmatch(text) or NO_TICK.fullmatch(text):
-            is_granted = bool(TICK.fullmatch(text)) != has_reservation(heading)
+            is_granted = bool(TICK.fullmatch(text)) != says_not_yet_granted(heading)
             return "" if is_granted else f"{heading}: {text}"
         return "" if self._grants.is_grant(text) else text
 

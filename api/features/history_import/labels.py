@@ -12,7 +12,7 @@ from suyton.domain.features.history_import.phrases import (
     read_decision_symbol,
     says_revoked,
     split_decision,
-    take_years,
+    split_off_years,
 )
 from suyton.domain.record.earlier_awards import count_awards, find_award_name, find_body, is_body_name
 from suyton.domain.text.phrases import find_all, match_start, trim
@@ -29,7 +29,7 @@ _LEVEL = re.compile(r"(?i)\b(?:c[ấa]p (?!khen|quy[ếe]t|c[ôo]ng|k[ýy])|c[�
 
 def read_year_label(label: str) -> str:
     """Return the years that a title, a group row or a sheet's name gives to its rows."""
-    years, rest = take_years(split_decision(label).before)
+    years, rest = split_off_years(split_decision(label).before)
     words = normalize_heading_text(label)
     if (
         not years
@@ -54,7 +54,7 @@ def read_award_label(label: str) -> str:
     before = re.sub(
         r"(?i)\(?(ban hành )?k[èe]m( theo)?\W*$|\(\s*(gồm |có )?\d+[^()]{0,20}\)", "", split_decision(label).before
     )
-    return find_award_name(take_years(before)[1])
+    return find_award_name(split_off_years(before)[1])
 
 
 def read_decision_label(label: str) -> str:
@@ -78,7 +78,7 @@ def read_body_label(label: str) -> str:
     annex = re.search(r"(?is)\bk[èe]m theo quy[ếe]t [đd][ịi]nh\b.*?\bc[ủu]a ([^)\n]+)", label)
     if annex and not split_decision(label).number:  # the number is left blank
         return find_body(annex[1])
-    text = trim(take_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
+    text = trim(split_off_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
     if find_award_name(text) or match_start("căn cứ|kèm theo|ghi chú", normalize_heading_text(text)):
         return ""
     if match_start(
@@ -105,11 +105,11 @@ def read_body_remark(remark: str) -> str:
 @lru_cache(1024)
 def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str, str]:
     """Return the year, award, decision and giver that a column's headings name."""
-    years = [year for text in headings if (year := take_years(split_decision(text).before)[0])]
+    years = [year for text in headings if (year := split_off_years(split_decision(text).before)[0])]
     texts = (
         re.sub(r"(?i)\((các |ghi |số |đánh dấu|năm\b(?! \d))[^()]*\)", "", text) for text in dict.fromkeys(headings)
     )
-    names = [trim(take_years(split_decision(text).before)[1]) for text in texts]
+    names = [trim(split_off_years(split_decision(text).before)[1]) for text in texts]
     first = next((at for at, name in enumerate(names) if count_awards(name) == 1), len(names))
     # “Bằng khen” may stand above “Tỉnh” and “Bộ”, but also above “Năm” and “Số quyết định”.
     award = find_award_name(" ".join(filter(None, names[first : None if is_award_column else first + 1])))
@@ -133,13 +133,17 @@ def guess_fact_columns(
         if column in fields or any(map(is_row_number_heading, headings)) or _is_remark_heading(headings):
             continue
         named = read_headings(headings, True)
-        if AWARD in named or _are_most(cells, find_award_name) or (YEAR in named and any(map(find_award_name, cells))):
+        if (
+            AWARD in named
+            or _most_cells_match(cells, find_award_name)
+            or (YEAR in named and any(map(find_award_name, cells)))
+        ):
             found[column] = AWARD
-        elif YEAR in named and _are_most(cells, guess_rating):
+        elif YEAR in named and _most_cells_match(cells, guess_rating):
             found[column] = RATING
-        elif _are_most(cells, lambda text: "/" in split_decision(text).number):
+        elif _most_cells_match(cells, lambda text: "/" in split_decision(text).number):
             found[column] = NUMBER
-        elif YEAR in named and _are_most(cells, lambda text: TICK.fullmatch(text) or NO_TICK.fullmatch(text)):
+        elif YEAR in named and _most_cells_match(cells, lambda text: TICK.fullmatch(text) or NO_TICK.fullmatch(text)):
             found[column] = YEAR
     # Among columns of years, one may be empty, or have only remarks.
     known = {**fields, **found}
@@ -150,7 +154,7 @@ def guess_fact_columns(
             beside
             and column not in known
             and column not in header.hidden
-            and not trim(take_years(header.texts[column][-1])[1])
+            and not trim(split_off_years(header.texts[column][-1])[1])
         ):
             known[column] = found[column] = beside[0]
     if INITIATIVE not in fields.values():  # “Cấp công nhận” then is the award's
@@ -165,5 +169,5 @@ def _is_remark_heading(headings: Sequence[str]) -> bool:
     )
 
 
-def _are_most(cells: Sequence[str], fits: Callable[[str], object]) -> bool:
+def _most_cells_match(cells: Sequence[str], fits: Callable[[str], object]) -> bool:
     return 2 * sum(bool(fits(cell)) for cell in cells) > len(cells)

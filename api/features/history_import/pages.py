@@ -15,7 +15,7 @@ from api.features.history_import.check import CheckedHistory, CheckStep
 from api.features.history_import.columns import UNSTORED_FIELDS, HistoryFormat
 from api.features.history_import.review import HistorySpreadsheet
 from api.features.history_import.service import HISTORY_LIST
-from api.features.history_import.setting import load_history_setting
+from api.features.history_import.setting import load_history_import_context
 from api.features.list_import.forms import read_previewed_hashes, read_row_filter, read_spreadsheet_and_mapping
 from api.features.list_import.preview_table import arrange_preview
 from api.pages.base.bulk_acts import REFRESH_SECONDS
@@ -65,7 +65,9 @@ def show_history_upload_form(ctx: SignedIn, again: str = "", checking: str = "")
 def download_history_template(ctx: SignedIn) -> Response:
     _check_is_standing_officer(ctx)
     province = ctx.container.acts.history_imports.get_importing_province(ctx.actor, ctx.now)
-    spreadsheet_format = HistoryFormat(load_history_setting(ctx.import_context, province), SpreadsheetMapping()).build()
+    spreadsheet_format = HistoryFormat(
+        load_history_import_context(ctx.import_context, province), SpreadsheetMapping()
+    ).build()
     columns = [column for column in spreadsheet_format.columns if column.id not in UNSTORED_FIELDS]
     titles = ctx.say("list.title"), ctx.say("list.choices")
     template = list_templates.build_import_template_xlsx(titles, ctx.say("page.history_import.lead"), columns, ())

@@ -10,7 +10,7 @@ from api.features.history_import.check import (
     describe_unusable_spreadsheet,
 )
 from api.features.history_import.process import check_in_own_process
-from api.features.history_import.setting import load_history_setting
+from api.features.history_import.setting import load_history_import_context
 from api.features.list_import.context import ImportContext
 from api.features.list_import.list_preview import RowFilter
 from api.features.list_import.list_review import SpreadsheetSource
@@ -55,7 +55,7 @@ class HistorySpreadsheet:
         A spreadsheet that is imported already is compared with that import, unless ``compare_with`` names another.
         """
         ctx, database = self._ctx, self._ctx.database
-        imported = ctx.acts.history_imports.find_import_of(
+        imported = ctx.acts.history_imports.find_import_by_source(
             self._province.id, self._source.pasted or self._source.file or ""
         )
         earlier = compare_with or imported
@@ -63,7 +63,7 @@ class HistorySpreadsheet:
             self._province.id, compare_with.id if compare_with else ""
         )
         check = HistoryCheck(
-            load_history_setting(ctx, self._province),
+            load_history_import_context(ctx, self._province),
             self._mapping,
             {owner_id: SavedMapping(*corrections) for owner_id, corrections in saved.items()},
             self._complete_years,

@@ -16,7 +16,7 @@ from api.features.history_import.schemas import (
 from api.features.list_import.list_preview import ListPreview, RowFilter
 from api.features.list_import.list_review import SpreadsheetSource
 from api.features.list_import.routes import PREVIEW_EXAMPLE, Importer
-from api.routes.paging import Cursor, OptionalPage, cut_page
+from api.routes.paging import Cursor, OptionalPage, paginate_list
 from api.routes.query_params import YearOrDefault
 from api.schemas.examples import example_receipt
 from api.schemas.responses import Listed
@@ -91,7 +91,7 @@ def list_history_imports(ctx: Importer, page: OptionalPage) -> Listed[HistoryImp
     """List the province's imports, newest first, for its central offices."""
     is_readable = ctx.visibility.can_read_whole_province(ctx.province_id)
     found = ctx.database.history_imports.list_imports(ctx.province_id) if is_readable else []
-    return cut_page([HistoryImportStatus.from_progress(one) for one in found], page)
+    return paginate_list([HistoryImportStatus.from_progress(one) for one in found], page)
 
 
 @router.get(

@@ -26,7 +26,7 @@ from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
-from suyton.domain.features.history_import.grants import has_reservation
+from suyton.domain.features.history_import.grants import says_not_yet_granted
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
     guess_rating,
@@ -36,7 +36,7 @@ from suyton.domain.features.history_import.phrases import (
     split_decision,
     split_decision_cell,
     split_into_decisions,
-    take_years,
+    split_off_years,
 )
 from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_body, find_award_name, is_body_name
 from suyton.domain.text.office_phrases import normalize_award_phrase
@@ -55,7 +55,7 @@ def split_award_cell(text: str) -> list[str]:
         groups = re.split(r"(?<=[^\d\s]), (?=(?i:n[ăa]m )?\d{4})", line) if starts_with_year else [line]
         for group in groups:
             awards = _split_where_an_award_follows(group, r", |[+&/]| và | [-–] ", splits_before_year=False)
-            years = [take_years(split_decision(award).before)[0] for award in awards]
+            years = [split_off_years(split_decision(award).before)[0] for award in awards]
             shared = years[0 if starts_with_year else -1] if sum(map(bool, years)) == 1 else ""
             pieces += [
                 award if year or not shared else f"{shared}: {award}" for award, year in zip(awards, years, strict=True)
@@ -67,13 +67,14 @@ def _split_where_an_award_follows(text: str, separators: str, *, splits_before_y
     first, *rest = re.split(f"({separators})", text)
     pieces = [first]
     for separator, piece in zip(rest[::2], rest[1::2], strict=True):
-        is_own = _names_fact(piece) or (
+        is_own = _mentions_award_or_rating(piece) or (
             splits_before_year
             and re.match(r"\W*(?i:n[ăa]m )?\d{4}\W+[^\W\d]", piece)
             and not split_decision(piece).number
         )
         if is_own and (
-            _names_fact(pieces[-1]) or (splits_before_year and says_there_is_none(trim(take_years(pieces[-1])[1])))
+            _mentions_award_or_rating(pieces[-1])
+            or (splits_before_year and says_there_is_none(trim(split_off_years(pieces[-1])[1])))
         ):
             pieces.append(piece)
         else:
@@ -81,8 +82,8 @@ def _split_where_an_award_follows(text: str, separators: str, *, splits_before_y
     return pieces
 
 
-def _names_fact(text: str) -> bool:
-    rest = trim(take_years(split_decision(text).before)[1])
+def _mentions_award_or_rating(text: str) -> bool:
+    rest = trim(split_off_years(split_decision(text).before)[1])
     return bool(find_award_name(text) or find_award_name(rest) or guess_rating(rest))
 
 
@@ -154,10 +155,12 @@ class RowFacts:
         pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
         parts = [(piece, part) for piece in pieces if (part := self._read_piece(slot, piece))]
         # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
-        is_reserved = any(map(has_reservation, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts)))
+        is_reserved = any(
+            map(says_not_yet_granted, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts))
+        )
         for _, part in parts:
             part.columns |= dict.fromkeys(part.texts, slot.column)
-            is_asked_about = any(has_reservation(part.texts.get(name, "")) for name in (AWARD, RATING))
+            is_asked_about = any(says_not_yet_granted(part.texts.get(name, "")) for name in (AWARD, RATING))
             part.doubts = [text] if is_reserved and not is_asked_about else []
             yield part
 
@@ -174,8 +177,8 @@ class RowFacts:
                 return None
             return RowPart({INITIATIVE: piece})
         decision = split_decision(piece)
-        years, rest = take_years(decision.before)
-        later_years, after = take_years(decision.after)
+        years, rest = split_off_years(decision.before)
+        later_years, after = split_off_years(decision.after)
         rest, body = trim(rest), decision.body
         if not rest and find_award_name(after):  # the decision comes first
             rest, body = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after)), ""
@@ -319,7 +322,7 @@ class RowFacts:
         texts, context = part.texts, {**self._row.inherited, **slot.named}
         headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
         decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
-        part.doubts = [*headings, *part.doubts, *filter(has_reservation, decisions)]
+        part.doubts = [*headings, *part.doubts, *filter(says_not_yet_granted, decisions)]
         if AWARD in texts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))

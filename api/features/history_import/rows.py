@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from datetime import date
 from functools import cache
 
-from api.features.history_import.setting import HistorySetting, UnitFinder
+from api.features.history_import.setting import HistoryImportContext, UnitFinder
 from api.features.list_import.import_steps import find_long_or_unprintable_cells
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetEntry
@@ -21,7 +21,7 @@ from suyton.domain.text.written_dates import convert_to_day, convert_to_stored_b
 class HistoryRowReader:
     """Reads one entry after another, and collects their errors in `faults`."""
 
-    def __init__(self, setting: HistorySetting, units: UnitFinder) -> None:
+    def __init__(self, setting: HistoryImportContext, units: UnitFinder) -> None:
         self.faults: list[CellError] = []
         self._setting, self._units = setting, units
         self._names_discipline = cache(names_disciplinary_measure)

@@ -46,7 +46,7 @@ class HistoryImportActs:
         check_visible(visibility.can_read_whole_province(progress.case.province_id), "history_import", import_id)
         return progress
 
-    def find_import_of(self, province_id: str, source: DocumentReference | str) -> HistoryImport | None:
+    def find_import_by_source(self, province_id: str, source: DocumentReference | str) -> HistoryImport | None:
         """Find the newest import of this file, or of these pasted cells, that was not undone."""
         file_hash = sha256(source.encode()).hexdigest() if isinstance(source, str) else source.sha256
         cases = (progress.case for progress in self.database.history_imports.list_imports(province_id))

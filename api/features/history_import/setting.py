@@ -22,7 +22,7 @@ _OTHER_POSTS = "phó|trưởng|nguyên|quyền|kiêm|bí thư|chủ|(ủy|thành
 
 
 @dataclass(frozen=True)
-class HistorySetting(Localized):
+class HistoryImportContext(Localized):
     """What parsing earlier awards needs: the province's names, units and awards, today's date and the language."""
 
     province: Province
@@ -37,14 +37,14 @@ class HistorySetting(Localized):
     wording: Wording
 
 
-def load_history_setting(ctx: ImportContext, province: Province) -> HistorySetting:
+def load_history_import_context(ctx: ImportContext, province: Province) -> HistoryImportContext:
     names, provinces = ctx.name_lookup, ctx.name_lookup.provinces_by_id
     own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
     unit_ids = sorted(
         ctx.database.case_queries.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one)
     )
     histories = {one: names.unit_histories.by_id[one] for one in unit_ids}
-    return HistorySetting(
+    return HistoryImportContext(
         province,
         [provinces[one].name for one in own],
         {one: (names.get_unit_name(one), *filter(None, histories[one].all_names)) for one in unit_ids},
@@ -59,7 +59,7 @@ def load_history_setting(ctx: ImportContext, province: Province) -> HistorySetti
 class UnitFinder:
     """Finds a province's units, also ended ones, by any name that they have had."""
 
-    def __init__(self, setting: HistorySetting) -> None:
+    def __init__(self, setting: HistoryImportContext) -> None:
         self._parent_ids = setting.parent_ids
         self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))})$")
         # A name that two units have had means the one that has it now.

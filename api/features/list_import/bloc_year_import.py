@@ -6,7 +6,7 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ImportOutcome,
+    ImportPlan,
     ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
@@ -25,7 +25,7 @@ MemberRows = Mapping[str, SpreadsheetEntry]
 
 
 def plan_bloc_membership_changes(
-    ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ImportOutcome
+    ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ImportPlan
 ) -> None:
     """Add a step or an error for each bloc that changes. ``units`` includes the spreadsheet's new ones."""
     year = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)

@@ -89,7 +89,7 @@ class AmbiguousName:
 
 
 @dataclass
-class ImportOutcome:
+class ImportPlan:
     """The planned steps of an import, with its questions, ambiguous names and errors."""
 
     steps: list[ImportStep] = field(default_factory=list)
@@ -222,7 +222,7 @@ async def run_import_steps(
     return many
 
 
-def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportOutcome) -> Iterator[tuple[str, str]]:
+def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportPlan) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts if not one.answer}

@@ -6,7 +6,7 @@ from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ImportOutcome,
+    ImportPlan,
     ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
@@ -42,7 +42,7 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportOutcome:
+def plan_people_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportPlan:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     planner = _PeoplePlanner(ctx)
     for row in rows:
@@ -55,7 +55,7 @@ class _PeoplePlanner:
     """Plans row by row, trying each act on the accounts as the earlier rows would leave them."""
 
     def __init__(self, ctx: ImportContext) -> None:
-        self.outcome = ImportOutcome()
+        self.outcome = ImportPlan()
         self._ctx, self._province_id = ctx, ctx.get_staff_user_province_id()
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}

@@ -120,7 +120,7 @@ class _Rows:
             self._errors[fault.place].append(ctx.say(fault.sentence, **fault.facts))
         read = [table for table in filled.tables if table.should_be_imported]
         self._rows = {(table.mapping.table, row.number): (table, row) for table in read for row in table.rows}
-        self.places = {place for origin in self._entries for place in self._list_faulty_places(origin)}
+        self.places = {place for origin in self._entries for place in self._list_cells_with_errors(origin)}
         """The cells whose errors are shown in their rows."""
         self.states = {origin: self._find_state(origin) for origin in self._rows}
         first_with_errors = {
@@ -129,14 +129,14 @@ class _Rows:
         self._first_with_errors = set(first_with_errors.values())
         self.counts = Counter(self.states.values())
 
-    def _list_faulty_places(self, origin: Origin) -> list[str]:
+    def _list_cells_with_errors(self, origin: Origin) -> list[str]:
         entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors else []
         places = (place for entry in entries for place in (*entry.places.values(), *(f.place for f in entry.faults)))
         return [place for place in dict.fromkeys(places) if place in self._errors]
 
     def _list_error_texts(self, origin: Origin) -> tuple[str, ...]:
         return tuple(
-            dict.fromkeys(error for place in self._list_faulty_places(origin) for error in self._errors[place])
+            dict.fromkeys(error for place in self._list_cells_with_errors(origin) for error in self._errors[place])
         )
 
     def _find_state(self, origin: Origin) -> RowState:
@@ -145,7 +145,7 @@ class _Rows:
             is_heading = row.reason in HEADING_REASONS and not table.should_import_row(row)
             return RowState.HEADING if is_heading else RowState.SKIPPED
         has_open_name = any(self._open_names.intersection(result.similar_names) for _, result in entries)
-        if has_open_name or self._list_faulty_places(origin):
+        if has_open_name or self._list_cells_with_errors(origin):
             return RowState.NEEDS_CHOICE
         if all(result.is_known for _, result in entries):
             return RowState.KNOWN
@@ -215,7 +215,7 @@ class _Rows:
         }
         return [
             f"{self._columns[fields[place]].heading if place in fields and '“' not in error else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
-            for place in self._list_faulty_places(origin)
+            for place in self._list_cells_with_errors(origin)
             for error in dict.fromkeys(self._errors[place])
         ]
 
@@ -273,7 +273,7 @@ class _Questions:
         column = self._columns.get(question.field)
         options = [ListOption(value, label) for value, label in question.options.items()]
         if column and not column.choices and options:
-            options.append(self._offer_leaving_out(column))
+            options.append(self._build_skip_option(column))
         elif column and not options:
             kept = [ListOption(question.text, self._ctx.say("list.keep_text", name=_shorten(question.text, 80)))]
             options = (kept if column.keeps_other_texts else []) + self._options[column.id]
@@ -291,9 +291,9 @@ class _Questions:
 
     def _list_choices(self, column: Column) -> list[ListOption]:
         choices = [ListOption(code, label) for code, label in column.labels.items()]
-        return [*choices, self._offer_leaving_out(column)] if choices else []
+        return [*choices, self._build_skip_option(column)] if choices else []
 
-    def _offer_leaving_out(self, column: Column) -> ListOption:
+    def _build_skip_option(self, column: Column) -> ListOption:
         return ListOption(IGNORED, self._ctx.say("list.skip_rows" if column.is_needed else "list.leave_empty"))
 
 
@@ -363,7 +363,9 @@ def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Ite
         place = table.sheet or str(table.table)
         if not table.is_read:
             yield ctx.say("list.unread_table", table=place, given=_shorten(table.first_text, 60))
-        unread = [one for one in table.columns if one.field == IGNORED and one.samples and not _is_numbering(one)]
+        unread = [
+            one for one in table.columns if one.field == IGNORED and one.samples and not _is_row_number_column(one)
+        ]
         named = {
             "unread_columns": [one for one in unread if not one.is_hidden],
             "hidden_columns": [one for one in unread if one.is_hidden],
@@ -378,6 +380,6 @@ def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Ite
                 yield f"{place}: {warning}" if len(tables) > 1 else warning
 
 
-def _is_numbering(column: ColumnPreview) -> bool:
+def _is_row_number_column(column: ColumnPreview) -> bool:
     is_counting = column.samples == [str(number) for number in range(1, len(column.samples) + 1)]
     return is_row_number_heading(column.heading.partition(" / ")[0]) or (is_counting and not column.heading)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from api.features.list_import import people_columns, people_import, unit_columns, unit_import
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
-    ImportOutcome,
+    ImportPlan,
     count_done_steps,
     find_long_or_unprintable_cells,
     run_import_steps,
@@ -33,7 +33,7 @@ class SetupImport:
     list_template_columns: Callable[[ImportContext], list[Column]]
     list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]
     build_format: Callable[[ImportContext, SpreadsheetMapping], SpreadsheetFormat]
-    plan: Callable[[ImportContext, Sequence[SpreadsheetEntry], Answers], ImportOutcome]
+    plan: Callable[[ImportContext, Sequence[SpreadsheetEntry], Answers], ImportPlan]
     roles: tuple[Role, ...]
     """The roles that may run the import."""
     next_page: str
@@ -87,7 +87,7 @@ def prepare_unit_or_staff_import(
     def plan(filled: ParsedSpreadsheet) -> SpreadsheetPlan:
         rows = filled.rows
         faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
-        outcome = ImportOutcome(faults=faults)
+        outcome = ImportPlan(faults=faults)
         if rows and not faults:
             outcome = setup.plan(ctx, rows, mapping.answers)
         elif source.is_given and not rows:
@@ -108,7 +108,7 @@ def prepare_unit_or_staff_import(
     return SpreadsheetImport(kind, ctx.province_id, source, mapping, spreadsheet_format, plan)
 
 
-def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportOutcome) -> dict[int, RowResult]:
+def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportPlan) -> dict[int, RowResult]:
     doubts, known = {doubt.name for doubt in outcome.doubts}, set(outcome.known)
     return {
         position: RowResult(

@@ -9,7 +9,7 @@ from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import (
     SAME_AS,
     ImportNameMatcher,
-    ImportOutcome,
+    ImportPlan,
     ImportStep,
     build_dry_run_act,
     convert_refusal_to_cell_error,
@@ -60,9 +60,9 @@ def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
-def plan_units_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportOutcome:
+def plan_units_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportPlan:
     """Plan the import: new units, then new blocs, then each bloc's members."""
-    outcome = ImportOutcome()
+    outcome = ImportPlan()
     own, bloc_ids = (
         _get_province_unit_histories(ctx),
         ctx.database.case_queries.list_administered_blocs(ctx.province_id),
@@ -114,7 +114,7 @@ def _build_unit(ctx: ImportContext, unit_id: str, row: SpreadsheetEntry) -> Unit
 
 
 def _dry_run_unit_changes(
-    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]], outcome: ImportOutcome
+    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]], outcome: ImportPlan
 ) -> UnitHistories:
     """Add the errors that the units' steps would meet, and return the units as they would be."""
     act, stored = build_dry_run_act(ctx), ctx.name_lookup.unit_histories
@@ -145,7 +145,7 @@ def _plan_parent_changes(
     listed: Sequence[tuple[str, SpreadsheetEntry]],
     histories: UnitHistories,
     answers: Mapping[str, str],
-    outcome: ImportOutcome,
+    outcome: ImportPlan,
 ) -> None:
     """Add a step for each row that names another parent than its unit has. An empty cell changes nothing."""
     names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})

@@ -8,7 +8,7 @@ from api.errors import TokenReadsOnly
 from api.features.webhooks.schemas import PENDING_DELIVERY, SUBSCRIPTION_DETAILS, SubscriptionShown
 from api.features.webhooks.service import get_administered_subscription
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, RequestedPage, cut_page
+from api.routes.paging import OptionalPage, RequestedPage, paginate_list
 from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn, get_request_language
 from api.web.container import AppContainer, DatabaseDep, get_app_container
@@ -30,7 +30,7 @@ def list_subscriptions(
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     found = database.subscriptions.list_for_provinces(province_ids)
-    return cut_page([_describe_subscription(request, one, caller.at) for one in found], page)
+    return paginate_list([_describe_subscription(request, one, caller.at) for one in found], page)
 
 
 @router.get(
@@ -74,7 +74,7 @@ def list_webhook_secrets(
         raise TokenReadsOnly()
     PROCEDURE.check_proved(caller.actor)
     receiver = container.database.subscriptions.get_delivery_state(found.id)
-    return cut_page(list_hmac_secrets(receiver, container.secrets, caller.at), page)
+    return paginate_list(list_hmac_secrets(receiver, container.secrets, caller.at), page)
 
 
 @router.get(

@@ -217,19 +217,19 @@ def _require_may_set_rules(ctx: PageContext) -> None:
 
 
 @dataclass(frozen=True)
-class RuleToday:
+class CurrentRuleValue:
     """A rule's current value and the awards that share it; no awards if the rule is independent of them."""
 
     stated: Stated | None
     award_ids: tuple[str, ...]
 
 
-def _group_awards_by_rule_value(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
+def _group_awards_by_rule_value(by_award: Mapping[str, Stated | None]) -> Iterator[CurrentRuleValue]:
     groups: dict[object, list[str]] = {}
     for award_id, one in by_award.items():
         groups.setdefault(one and (one.code, one.facts, one.source), []).append(award_id)
     for award_ids in groups.values():
-        yield RuleToday(by_award[award_ids[0]], tuple(award_ids))
+        yield CurrentRuleValue(by_award[award_ids[0]], tuple(award_ids))
 
 
 def _list_rule_value_options(ctx: PageContext, settable_rule: SettableRule, award_id: str, edition: Edition) -> Options:

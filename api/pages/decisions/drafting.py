@@ -67,7 +67,7 @@ def show_draft_form(
     if len(awards) == 1 and (chosen or not award_id):
         award_id = next(iter(awards))
     nominations = [one for one in lines if one.award_id == award_id]
-    ticked = [one.id for one in nominations if one.id in chosen] or _list_alike_first(ctx, nominations)
+    ticked = [one.id for one in nominations if one.id in chosen] or _list_ids_compatible_with_first(ctx, nominations)
     return ctx.render_page(
         "decision/new.html",
         sent_back=before,
@@ -86,7 +86,7 @@ def show_draft_form(
     )
 
 
-def _list_alike_first(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> list[str]:
+def _list_ids_compatible_with_first(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> list[str]:
     """List the ids of the cases that can share a decision with the first row: same year and compatible rules."""
     cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
     of_year = [cases[one.id] for one in rows if one.year == rows[0].year]

@@ -36,7 +36,9 @@ def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
 @router.get("/{fingerprint}/papers/test")
 def download_signing_test_pdf(fingerprint: str, ctx: PasskeyConfirmed) -> Response:
     certificate = _get_own_signing_certificate(ctx, fingerprint)
-    return build_file_response(ctx.container.paper_sources.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
+    return build_file_response(
+        ctx.container.paper_sources.papers.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf"
+    )
 
 
 def _get_own_signing_certificate(ctx: PageContext, fingerprint: str) -> BoundCertificate:

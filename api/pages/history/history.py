@@ -73,7 +73,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     params = ctx.query_params
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
     if question and (reading := read_question(ctx, question)).is_declined:
-        return _render_declined(ctx, question, reading)
+        return _render_unanswered_question(ctx, question, reading)
     if params.get("ask") in tuple(Topic):
         return _render_topic(ctx, Topic(params["ask"]), question)
     filters = _parse_audit_filter(ctx)
@@ -88,7 +88,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     return ctx.render_page(
         "history.html",
         history=found,
-        rows=_fold_votes(found.items, broken) if folds_votes else [[one] for one in found.items],
+        rows=_group_votes_by_ballot(found.items, broken) if folds_votes else [[one] for one in found.items],
         answer=summary,
         cases=cases,
         asked=params,
@@ -104,7 +104,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     )
 
 
-def _fold_votes(entries: Sequence[SealedEntry], broken: Collection[str]) -> list[Sequence[SealedEntry]]:
+def _group_votes_by_ballot(entries: Sequence[SealedEntry], broken: Collection[str]) -> list[Sequence[SealedEntry]]:
     """Group a page's entries into rows: one for the intact votes of each ballot, and one for each other entry."""
 
     def get_row_key(one: SealedEntry) -> str:
@@ -126,7 +126,7 @@ def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:
     }
 
 
-def _render_declined(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
+def _render_unanswered_question(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
     """Render the page for a question that cannot be answered, with the filters that were understood filled in."""
     chosen = {"act": reading.filters.get("about", ""), **reading.filters}
     return ctx.render_page(

@@ -69,7 +69,7 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
     demonstration = _get_demonstration(ctx)
     if is_cross_site_form(ctx):
         return RedirectResponse("/demo", 303)
-    if fault := await run_in_threadpool(_let_colleagues_act, ctx.container, bloc_id):
+    if fault := await run_in_threadpool(_perform_simulated_users_tasks, ctx.container, bloc_id):
         return await run_in_threadpool(_render_front_page, ctx, fault)
     step = await run_in_threadpool(_find_step, ctx.container, bloc_id)
     if not (step and step.login):
@@ -92,7 +92,7 @@ def _find_step(container: Container, bloc_id: str) -> TourStep | None:
     return progress.step if progress else None
 
 
-def _let_colleagues_act(container: Container, bloc_id: str) -> str:
+def _perform_simulated_users_tasks(container: Container, bloc_id: str) -> str:
     """Perform the other demo users' tasks until it is the visitor's turn; return why one failed, or ""."""
 
     def list_their_tasks() -> Iterator[Task]:

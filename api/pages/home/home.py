@@ -105,7 +105,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         peek=_build_case_preview(ctx, tasks),
         sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else (),
         last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
-        unplanned_blocs=_list_blocs_without_year(ctx),
+        unplanned_blocs=_list_unplanned_blocs(ctx),
     )
 
 
@@ -114,7 +114,7 @@ def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
     return next((one for one in latest if one.stage is SittingStage.CONCLUDED), None)
 
 
-def _list_blocs_without_year(ctx: PageContext) -> list[Bloc]:
+def _list_unplanned_blocs(ctx: PageContext) -> list[Bloc]:
     """List the blocs whose members and leaders the user has yet to enter for the working year."""
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     if not ctx.actor.holds(Role.STANDING_OFFICER, province.standing_body_id, ctx.now):

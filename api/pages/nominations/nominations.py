@@ -18,7 +18,7 @@ from api.pages.nominations.form_options import build_act_form_options
 from api.pages.nominations.progress import build_progress_steps, describe_who_has_case, name_receiving_body
 from api.pages.nominations.proposal_facts import describe_fact
 from api.pages.nominations.view import NominationView, PastNominationView, is_appraising
-from api.pages.rounds.leading_places import list_awards_of_leaders
+from api.pages.rounds.leading_places import list_top_rank_awards
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
@@ -205,7 +205,7 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
         "eligibility",
         grounds=grounds,
         format_used_fact=format_fact,
-        awards_of_leaders=list_awards_of_leaders(ctx, case.bloc_round),
+        awards_of_leaders=list_top_rank_awards(ctx, case.bloc_round),
     )
 
 
@@ -225,7 +225,7 @@ def show_nomination_scores(nomination_id: str, ctx: SignedIn) -> Response:
         raise Unknown(noun="nomination", id=nomination_id)
     cells = build_score_grid(ctx, round_).list_unit_cells(line) if round_.table else ()
     return _render_nomination_tab(
-        ctx, case, "scores", criteria=cells, awards_of_leaders=list_awards_of_leaders(ctx, round_)
+        ctx, case, "scores", criteria=cells, awards_of_leaders=list_top_rank_awards(ctx, round_)
     )
 
 

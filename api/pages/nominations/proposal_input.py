@@ -163,7 +163,7 @@ def parse_candidature(
         initiatives=form.get_all_values("initiatives"),
         achieved_from=_read_day_if_valid(form, "achieved_from"),
         achieved_to=_read_day_if_valid(form, "achieved_to"),
-        merit=_read_own_merit(form),
+        merit=_read_edited_citation(form),
     )
     match = _match_nominee(ctx, round_, base, form.get_fields_with_prefix(""))
     return match.apply_answer(form.get_text("same_as")) or match.as_new
@@ -175,7 +175,7 @@ def _read_day_if_valid(form: Form, field: str) -> date | None:
     return None
 
 
-def _read_own_merit(form: Form) -> str:
+def _read_edited_citation(form: Form) -> str:
     """Return the citation if the user edited it, else "", so that the standard one is derived from the other fields."""
     merit = normalize_merit(form.get_text("merit"))
     return "" if merit == form.get_text("standard_merit") else merit

@@ -390,10 +390,12 @@ def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
         birth=format_birth(subject.birth),
         may_correct=subject.id != subject.unit_id and RecordAct.CORRECT in record_acts,
         may_part=RecordAct.PART in record_acts,
-        duplicates=_list_duplicate_options(ctx, subject, others) if _may_link(ctx, subject, RecordAct.JOIN) else [],
+        duplicates=_list_duplicate_options(ctx, subject, others)
+        if _may_do_record_linking_act(ctx, subject, RecordAct.JOIN)
+        else [],
         may=partial(_can_act_on_fact, ctx, subject),
         may_close=_can_close_record_year(ctx, subject),
-        may_carry=subject.id != subject.unit_id and _may_link(ctx, subject, RecordAct.CARRY),
+        may_carry=subject.id != subject.unit_id and _may_do_record_linking_act(ctx, subject, RecordAct.CARRY),
         units=[
             one
             for one in ctx.unit_choices
@@ -438,7 +440,7 @@ def _can_close_record_year(ctx: PageContext, subject: Subject) -> bool:
     return YearAct.CLOSE in open_acts
 
 
-def _may_link(ctx: PageContext, subject: Subject, act: RecordAct) -> bool:
+def _may_do_record_linking_act(ctx: PageContext, subject: Subject, act: RecordAct) -> bool:
     return act in linking.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, build_role_scopes(subject), ctx.now)
 
 

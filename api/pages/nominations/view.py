@@ -206,7 +206,7 @@ class NominationView:
         ]
 
     @cached_property
-    def awaits_own_verdict(self) -> bool:
+    def is_appraisal_next_task(self) -> bool:
         """Whether the user's first task on this case is the appraisal; the page then shows the dossier first."""
         return any(one.act == NominationAct.PASS_APPRAISAL for one in self.own_tasks[:1])
 

@@ -10,7 +10,7 @@ from suyton.domain.rules.rulebook import AwardRule, CandidateRule
 
 
 @dataclass(frozen=True)
-class AwardOfLeaders:
+class TopRankAward:
     """An award that only a bloc's top-ranked units can get; `places` is the number of ranks that qualify."""
 
     award: AwardRule
@@ -19,12 +19,12 @@ class AwardOfLeaders:
     """The Law's condition on leading the bloc."""
 
 
-def list_awards_of_leaders(ctx: PageContext, round_: BlocRound | None) -> list[AwardOfLeaders]:
+def list_top_rank_awards(ctx: PageContext, round_: BlocRound | None) -> list[TopRankAward]:
     if round_ is None or (rulebook := find_rulebook(ctx.container.rulebooks, round_)) is None:
         return []
     edition = get_edition(ctx.rules_in_force.list_editions(), extract_pack_name(round_.pack_id))
     awards = (
-        AwardOfLeaders(award, count_leading_places(round_, award), edition.find_leading_condition(award.id))
+        TopRankAward(award, count_leading_places(round_, award), edition.find_leading_condition(award.id))
         for award in rulebook.awards
         if award.begins_in_bloc
     )

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.queries.nomination_queries import NominationFil
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.request import Request
-from suyton.domain.round.ballot import list_open_dossiers
+from suyton.domain.round.ballot import list_returned_dossiers_missing_vote
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import EnterPaperCount, OpenBallot
@@ -29,7 +29,7 @@ def describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Seq
     ]
 
 
-def require_reason_to_go_on(ctx: PageContext, round_id: str, request: Request[Any]) -> None:
+def require_reason_to_skip_open_dossiers(ctx: PageContext, round_id: str, request: Request[Any]) -> None:
     """Raise FormError if a vote would leave out returned dossiers without a reason. The JSON API requires none."""
     if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
         round_ = ctx.get_visible_round(round_id)
@@ -41,4 +41,4 @@ def _list_open(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomina
     rulebook = find_rulebook(ctx.container.rulebooks, round_)
     if rulebook is None or round_.stage is not RoundStage.ADOPTED:
         return ()
-    return list_open_dossiers(round_, nominations, rulebook, ctx.now)
+    return list_returned_dossiers_missing_vote(round_, nominations, rulebook, ctx.now)

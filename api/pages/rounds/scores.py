@@ -14,7 +14,7 @@ from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criterion_points
 from api.pages.rounds import rounds
-from api.pages.rounds.leading_places import list_awards_of_leaders
+from api.pages.rounds.leading_places import list_top_rank_awards
 from api.pages.rounds.open_dossiers import list_round_nominations
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import SnapshotRoute
@@ -170,7 +170,7 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         **head,
         grid=grid,
         rulebook=rulebook,
-        awards_of_leaders=list_awards_of_leaders(ctx, round_),
+        awards_of_leaders=list_top_rank_awards(ctx, round_),
         may_adopt=may_adopt,
         corrects=is_adopter and corrects,
         raised=[] if corrects else [line for line in round_.scores if line.is_raised_since_check],

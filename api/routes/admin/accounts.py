@@ -4,7 +4,7 @@ from fastapi import APIRouter, Request
 
 from api.errors import CsrfMissing, SignInRefused, TokenReadsOnly, TooManyAttempts
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
 from api.schemas.people import LinkShown, PasswordChange
 from api.schemas.responses import Listed
@@ -24,7 +24,7 @@ router = APIRouter(prefix="/people", tags=["people"], route_class=JsonRoute)
 def list_staff(caller: SignedIn, queries: CaseQueriesDep, database: DatabaseDep, page: OptionalPage) -> Listed[Person]:
     """List all staff by name, including those who have left. For the province's central offices."""
     province_id = get_staff_province_id(queries.list_provinces(), caller.actor, caller.at)
-    return cut_page(database.people.list_province_staff(province_id), page)
+    return paginate_list(database.people.list_province_staff(province_id), page)
 
 
 @router.get(

@@ -5,7 +5,7 @@ from functools import partial
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
 from api.schemas.responses import Listed
 from api.web.auth.identity import IdempotencyKey, SignedIn
@@ -28,7 +28,7 @@ def list_signing_assignments(
 ) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
     by_province = (database.accounts.list_signing_assignments(one.id) for one in queries.list_provinces())
-    return cut_page([assignment for found in by_province for assignment in found], page)
+    return paginate_list([assignment for found in by_province for assignment in found], page)
 
 
 add_case_creation_route(assignments_router, Assign, service=lambda acts: acts.assignments.assign, location="")

@@ -8,7 +8,7 @@ from starlette.concurrency import run_in_threadpool
 from api.errors import RequestInvalid, RequestTooLarge
 from api.routes.act_endpoints import add_act_routes
 from api.routes.decisions import SIGNING_ERRORS
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.schemas import examples
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
 from api.schemas.request_bodies import NewCertificate, Signature
@@ -56,7 +56,7 @@ def list_signing_certificates(
     request: Request, caller: SignedIn, container: AppContainer, page: OptionalPage
 ) -> Listed[CertificateShown]:
     """List all the province's certificates, as its administrator. `problem` says why one in use cannot sign."""
-    return cut_page(_list_certificates(request, caller, container), page)
+    return paginate_list(_list_certificates(request, caller, container), page)
 
 
 @certificates_router.post(
@@ -114,7 +114,7 @@ def download_signing_test_page(
     It has a decision's signature and seal fields, but no legal effect.
     """
     certificate = get_own_signing_certificate(database.certificates, caller.actor, fingerprint, caller.at)
-    return build_file_response(papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
+    return build_file_response(papers.papers.render_signing_test_page(certificate), PDF, "trang-thu-ky.pdf")
 
 
 @certificates_router.post(
@@ -190,7 +190,7 @@ def list_certificate_authorities(caller: SignedIn, container: AppContainer, page
     An authority's signatures are rejected if its revocation list is missing or expired.
     """
     check_visible(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
-    return cut_page(container.health.list_trusted_authorities(), page)
+    return paginate_list(container.health.list_trusted_authorities(), page)
 
 
 @certificates_router.post(

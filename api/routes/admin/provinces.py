@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
 from api.schemas.fields import Year
@@ -36,7 +36,7 @@ organisation_router = APIRouter(tags=["organisation"], route_class=JsonRoute)
 )
 def list_provinces(caller: SignedIn, queries: CaseQueriesDep, page: OptionalPage) -> Listed[Province]:
     """List all provinces, without pagination."""
-    return cut_page(queries.list_provinces(), page)
+    return paginate_list(queries.list_provinces(), page)
 
 
 provinces_router = APIRouter(prefix="/provinces", tags=["organisation"], route_class=JsonRoute)
@@ -120,7 +120,7 @@ def list_dossiers_to_archive(
         )
         for one in found
     ]
-    return cut_page(items, page)
+    return paginate_list(items, page)
 
 
 @provinces_router.get(
@@ -145,7 +145,7 @@ add_act_routes(provinces_router, (*REQUESTS, *OWN_RULE_REQUESTS))
 @organisation_router.get("/blocs", name="blocs", summary="The blocs", responses=describe_list(examples.BLOC))
 def list_blocs(caller: SignedIn, queries: CaseQueriesDep, page: OptionalPage) -> Listed[Bloc]:
     """List all blocs, without pagination."""
-    return cut_page(queries.list_blocs(), page)
+    return paginate_list(queries.list_blocs(), page)
 
 
 @organisation_router.get(

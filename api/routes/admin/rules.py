@@ -2,7 +2,7 @@
 
 from fastapi import APIRouter
 
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import CallerProvince
 from api.schemas.responses import AwardShown, EditionShown, Listed
 from api.web.auth.identity import SignedIn
@@ -19,7 +19,7 @@ router = APIRouter(prefix="/rules", tags=["rules"], route_class=JsonRoute)
 def list_rule_packs(province_id: CallerProvince, rulebooks: RulebooksDep, page: OptionalPage) -> Listed[EditionShown]:
     """List the rule packs, oldest first, with their dates, legal basis and hash."""
     rules = rulebooks.in_force(province_id)
-    return cut_page([EditionShown.from_edition(one) for one in rules.list_editions()], page)
+    return paginate_list([EditionShown.from_edition(one) for one in rules.list_editions()], page)
 
 
 @router.get(
@@ -33,7 +33,7 @@ def compare_rule_packs(
 ) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
     (before, _), (after, _) = (rulebooks.read(province_id, one) for one in (a, b))
-    return cut_page(list_edition_differences(before, after), page)
+    return paginate_list(list_edition_differences(before, after), page)
 
 
 @router.get("/{edition}", summary="A rule pack", responses=describe_errors(errors.Unknown))

@@ -3,7 +3,7 @@
 from fastapi import APIRouter
 
 from api.routes.act_endpoints import add_act_routes, add_case_creation_route
-from api.routes.paging import OptionalPage, cut_page
+from api.routes.paging import OptionalPage, paginate_list
 from api.routes.query_params import AsOf, RecordsAsOf
 from api.schemas import examples
 from api.schemas.responses import Listed, UnitNow, UnitShown
@@ -22,7 +22,7 @@ blocs_router = APIRouter(prefix="/blocs", tags=["units"], route_class=JsonRoute)
 def list_units(caller: SignedIn, records: RecordsAsOf, on: AsOf, page: OptionalPage) -> Listed[UnitNow]:
     """List all units under their names today or on `on`. Ended units are marked inactive."""
     histories, day = records.get_unit_histories(), on or caller.today_in_vietnam
-    return cut_page([UnitNow.from_unit_histories(histories, unit_id, day) for unit_id in histories.by_id], page)
+    return paginate_list([UnitNow.from_unit_histories(histories, unit_id, day) for unit_id in histories.by_id], page)
 
 
 @router.get("/{unit_id}", summary="A unit over time", responses=describe(examples.UNIT_DETAILS, errors.Unknown))

@@ -15,7 +15,7 @@ from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.documents.signing.bundles import split_der_objects
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
 from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
-from suyton.adapters.documents.signing.revocation_memory import list_possible_signers, remember_revocations
+from suyton.adapters.documents.signing.revocation_memory import list_possible_crl_signers, remember_revocations
 from suyton.adapters.documents.signing.trust import CRLS, TrustFolder, TrustSnapshot, parse_certificate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -78,15 +78,15 @@ class CertificateActs:
             self.database.uploads.record_upload(stored, actor.account_id, name, now)
             return stored
 
-        signers = list_possible_signers(self._load_trust(), self.database.certificates.list_files())
+        signers = list_possible_crl_signers(self._load_trust(), self.database.certificates.list_files())
         found = split_authority_file(content, name, signers)
         whole, parts = store(content, name), []
         for one in found:
             file = store(one.content, name if len(found) == 1 else f"{one.issuer} - {name}")
             parts.append(AuthorityPart(file, one.place, one.issuer, one.valid_to.isoformat() if one.valid_to else ""))
-        return EnterAuthority(actor, whole, tuple(parts), dict(self._iter_current_places(signers)))
+        return EnterAuthority(actor, whole, tuple(parts), dict(self._iter_old_and_new_crl_paths(signers)))
 
-    def _iter_current_places(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
+    def _iter_old_and_new_crl_paths(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
         for place, file in self.database.province_settings.list_uploaded_files().items():
             if place.startswith(f"{CRLS}/"):
                 # An unreadable file, or one with several lists that a release stored whole, keeps its place.

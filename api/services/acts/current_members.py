@@ -12,7 +12,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.request import Request
 from suyton.domain.round import members
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.ballot import is_result_contested, list_passed_over
+from suyton.domain.round.ballot import is_result_contested, list_ended_for_not_leading
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting import requests as of_sitting
@@ -42,12 +42,14 @@ class CurrentMembers:
             case of_round.ChangeMembers():
                 return self._check_and_name_members(round_, request)
             case of_round.EnterPaperCount():
-                return replace(request, endings=self._map_endings(round_, min(request.held_at, self.now)))
+                return replace(request, endings=self._map_unit_end_dates(round_, min(request.held_at, self.now)))
             case of_round.Adoption() if round_.stage is not RoundStage.SCORING:
                 cases = self._list_nominations(round_)
-                return replace(request, is_contested=is_result_contested(cases), passed_over=list_passed_over(cases))
+                return replace(
+                    request, is_contested=is_result_contested(cases), passed_over=list_ended_for_not_leading(cases)
+                )
             case of_round.Adoption() | of_round.OpenBallot() | of_round.HoldSecondBallot():
-                return replace(request, endings=self._map_endings(round_, self.now))
+                return replace(request, endings=self._map_unit_end_dates(round_, self.now))
         return request
 
     def add_to_sitting_act(self, sitting: Sitting, request: Request[Any]) -> Request[Any]:
@@ -68,7 +70,7 @@ class CurrentMembers:
                 check_still_members(sitting, get_council(self.now), {*request.present} - {*sitting.present})
         return request
 
-    def _map_endings(self, round_: BlocRound, at: datetime) -> dict[str, date]:
+    def _map_unit_end_dates(self, round_: BlocRound, at: datetime) -> dict[str, date]:
         unit_ids = (line.unit_id for line in round_.scores)
         return self.database.case_queries.get_unit_histories().map_endings(unit_ids, to_local_date(at))
 

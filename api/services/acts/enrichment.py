@@ -141,7 +141,7 @@ class RequestEnricher:
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
         entries = self.database.case_queries.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
-        beginning = day_of_receipt.read_beginning(case, entries.get(case.chain, ()))
+        beginning = day_of_receipt.read_original_rules_and_arrival(case, entries.get(case.chain, ()))
         if case.round_id:
             return replace(request, beginning=beginning)
         sha256 = beginning.pack_sha256 or self.rulebooks.read(case.province_id, beginning.pack_id)[0].sha256

@@ -37,7 +37,7 @@ from suyton.domain.nomination.home_unit import check_may_propose_for_home_unit
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, build_already_proposed_error
-from suyton.domain.nomination.summary import APPRAISAL_TAGS, find_standing_pass
+from suyton.domain.nomination.summary import APPRAISAL_TAGS, find_valid_appraisal_entry
 from suyton.domain.openings import (
     Cancellation,
     Convening,
@@ -410,7 +410,7 @@ class CaseOpener:
                 one,
                 name=names.get(case.id, one.name),
                 merit=merits.get(case.id)
-                or format_appraised_citation(case, find_standing_pass(case, passed.get(case.chain, ()))),
+                or format_appraised_citation(case, find_valid_appraisal_entry(case, passed.get(case.chain, ()))),
             )
             for one, case in zip(build_recipients(nominations), nominations, strict=True)
         )

@@ -77,10 +77,12 @@ def fill_proposal_defaults(
     for one in sorted(rounds, key=lambda one: one.year > year):
         if one.stage in STAGES_TAKING_NOMINATIONS and chosen_year in {0, one.year}:
             return replace(candidature, round_id=one.id, year=one.year)
-    raise BlocTakesNone(unit=unit_name, award=candidature.award_id, **_name_round(database, candidature.unit_id, year))
+    raise BlocTakesNone(
+        unit=unit_name, award=candidature.award_id, **_build_round_error_facts(database, candidature.unit_id, year)
+    )
 
 
-def _name_round(database: Database, unit_id: str, year: int) -> dict[str, str]:
+def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dict[str, str]:
     """Return an error message's values: the year's round id of the unit's latest bloc, or the variant ``no_bloc``."""
     years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
     latest = next(years, None)

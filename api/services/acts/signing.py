@@ -215,13 +215,13 @@ class SigningActs:
     async def sign_test_page(self, actor: Actor, key: str, bound: BoundCertificate, secret: str) -> Receipt:
         await self.check_signing_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
         spec = SignatureSpec(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
-        page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
+        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, bound)
         signed = await run_in_threadpool(self._paperwork.signer.sign, page, spec, secret)
         return await self.verify_test_page(actor, key, bound, signed)
 
     async def verify_test_page(self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes) -> Receipt:
         """Verify a signed test page like a decision, and record the test but not the page."""
-        page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
+        page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, bound)
         fingerprint = bound.certificate.fingerprint
         check = self._paperwork.checker.check_added
         await run_in_threadpool(check, page, signed, _get_signature_field_name(bound), (fingerprint,))

@@ -30,8 +30,8 @@ from suyton.domain.nomination.summary import (
     LaterDecision,
     PassedAppraisal,
     VoteResult,
-    find_standing_pass,
-    find_unclear_pass,
+    find_pass_with_unproven_conditions,
+    find_valid_appraisal_entry,
     is_vote_superseded,
     map_ballot_ids,
     map_vote_results,
@@ -74,7 +74,7 @@ def load_case_summaries(
 
     def summarise(case: Nomination) -> CaseSummary:
         reads_record = may_read_unit_data(visibility, case.record_unit_id)
-        passed = find_standing_pass(case, entries.get(case.chain, ())) if reads_record else None
+        passed = find_valid_appraisal_entry(case, entries.get(case.chain, ())) if reads_record else None
         recipient = recipients.get((case.decision_id, case.id))
         later = [(one, recipients[one.id, case.id]) for one in changes if (one.id, case.id) in recipients]
         if recipient:
@@ -88,7 +88,7 @@ def load_case_summaries(
             merit=recipient.merit if recipient else _find_proposed_merit(case, passed),
             results=case.summary,
             votes=tuple(_list_votes(case, votes)),
-            unclear=find_unclear_pass(passed),
+            unclear=find_pass_with_unproven_conditions(passed),
             grant=_find_grant(case, decisions.get(case.decision_id), recipient, later),
             stage=case.stage,
             needs_vote=Station.BLOC in case.route or case.review_body is not None,

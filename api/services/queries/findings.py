@@ -18,17 +18,19 @@ def load_findings(
     readable = [one for one in cases if reader.visibility.can_read_whole_province(one.province_id)]
     findings = database.final_checks.map_findings(readable, reader.at, decisions) if readable else {}
     for case in readable:
-        _log_reader(database, reader, case, findings[case.id])
+        _log_read_if_disciplinary(database, reader, case, findings[case.id])
     return findings
 
 
 def load_doubts(database: Database, reader: Reader, case: Nomination) -> list[Finding]:
     """List the findings that the appraiser should see in addition to the eligibility verdict."""
     doubts = database.final_checks.list_doubts(case, reader.at)
-    _log_reader(database, reader, case, doubts)
+    _log_read_if_disciplinary(database, reader, case, doubts)
     return doubts
 
 
-def _log_reader(database: Database, reader: Reader, case: Nomination, findings: Iterable[Finding]) -> None:
+def _log_read_if_disciplinary(
+    database: Database, reader: Reader, case: Nomination, findings: Iterable[Finding]
+) -> None:
     if any(map(reveals_discipline, findings)):
         log_discipline_read(database.user_data, case.honoured_id, case.record_unit_id, reader.actor, reader.at)

@@ -72,7 +72,7 @@ def parse_audit_search_query(
     words = split_into_words(rest)
     year = next((at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)), None)
     in_year = int(words[year].letters) if year is not None else 0
-    periods = _find_placed_periods(words, today, in_year)
+    periods = _find_periods_with_word_indexes(words, today, in_year)
     since, until, taken = _read_date_range(words, periods)
     # Beside a month without a year, a separate year may be the month's or the award's.
     if year is None or any(one.lacks_year or year in place for one, place in periods):
@@ -182,7 +182,9 @@ def _replace_dates_with_tokens(question: str) -> tuple[str, dict[str, str], list
     return _DAY.sub(replace_date, question), typed_by_token, invalid
 
 
-def _find_placed_periods(words: tuple[QuestionWord, ...], today: date, year: int) -> list[tuple[Period, range]]:
+def _find_periods_with_word_indexes(
+    words: tuple[QuestionWord, ...], today: date, year: int
+) -> list[tuple[Period, range]]:
     text = " ".join(one.letters for one in words)
     return [
         (one, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1))

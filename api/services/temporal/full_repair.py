@@ -24,7 +24,7 @@ class RepairReport:
     """Those that are not void yet."""
 
 
-def list_owed(database: Database) -> tuple[CaseGap, ...]:
+def list_pending_messages_and_counts(database: Database) -> tuple[CaseGap, ...]:
     """List the cases with undelivered messages (their number is in `registered`), and those whose vote count is due."""
     progress = database.progress
     return (
@@ -35,7 +35,7 @@ def list_owed(database: Database) -> tuple[CaseGap, ...]:
 
 async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_database: bool = False) -> RepairReport:
     """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
-    owed = await run_in_threadpool(list_owed, database)
+    owed = await run_in_threadpool(list_pending_messages_and_counts, database)
     voting = await run_in_threadpool(database.progress.list_voting_chains)
     without_key = await repairs.list_ballots_without_key()
     for chain in voting:  # first of all, so that nobody votes in a ballot whose key is gone
@@ -50,18 +50,18 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
         await repairs.reload_and_void_keyless_ballots(chain)
     # This gives the workflows time for the signals above.
     differing = await repairs.find_sync_gaps(dict.fromkeys((*voting, *(one.chain for one in gaps))))
-    still_owed = await wait_until_nothing_is_owed(database, repairs)
+    still_owed = await wait_for_pending_messages_and_counts(database, repairs)
     remaining = await repairs.find_sync_gaps(one.chain for one in differing)
     keyless = without_key and await repairs.list_ballots_without_key()
     void = tuple(one for one in without_key if one not in keyless)
     return RepairReport((*gaps, *owed), (*remaining, *still_owed), void, keyless)
 
 
-async def wait_until_nothing_is_owed(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:
+async def wait_for_pending_messages_and_counts(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:
     """Deliver messages until none is pending and no vote count is due; if some cases stall, return those."""
     relay = MessageRelay(database.messages, repairs)
     since: dict[CaseGap, float] = {}
-    while owed := await run_in_threadpool(list_owed, database):
+    while owed := await run_in_threadpool(list_pending_messages_and_counts, database):
         since = {one: since.get(one, monotonic()) for one in owed}
         if stalled := tuple(one for one in owed if monotonic() - since[one] > STALLED_SECONDS):
             return stalled

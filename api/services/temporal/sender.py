@@ -49,7 +49,7 @@ class SentAct:
         return f"{self.request.procedure.noun}:{self.case_id}"
 
     @property
-    def is_on_list(self) -> bool:
+    def is_on_list_case(self) -> bool:
         """Whether the case is a round, sitting or decision."""
         return self.request.procedure.noun != "nomination"
 
@@ -117,7 +117,7 @@ class ActSender:
         if logged: a lost workflow task may have left it only there, and resending repairs that. If
         it is logged but the workflow does not answer, EffectsPending is raised.
         """
-        if sent_act.is_on_list:
+        if sent_act.is_on_list_case:
             await self.wait_for_pending_updates(sent_act)
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
@@ -132,7 +132,7 @@ class ActSender:
         return receipt
 
     async def _wait_for_effects(self, sent_act: SentAct) -> None:
-        if sent_act.is_on_list:
+        if sent_act.is_on_list_case:
             await wait_for_effects(partial(self._progress.count_pending_effects, sent_act.chain))
 
     async def _send_workflow_update(self, sent_act: SentAct, *, may_repeat: bool) -> Receipt:
@@ -148,7 +148,7 @@ class ActSender:
                 sent_act.request.asked,
             }
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
-            may_wait = may_repeat and not sent_act.is_on_list
+            may_wait = may_repeat and not sent_act.is_on_list_case
             if (may_repeat and is_about_other) or (may_wait and await self.wait_for_pending_updates(sent_act)):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)

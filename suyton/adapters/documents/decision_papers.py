@@ -44,7 +44,7 @@ class DecisionRenderer:
         )
         return self._fields.add_empty_fields(self._renderer.render(kind, content, at))
 
-    def lay_test(self, bound: BoundCertificate) -> bytes:
+    def render_signing_test_page(self, bound: BoundCertificate) -> bytes:
         content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
         rendered = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
         return self._fields.add_empty_fields(rendered)

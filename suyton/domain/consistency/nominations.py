@@ -10,7 +10,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.movement.matching import is_named_by, is_renamed_by, limits_award
+from suyton.domain.movement.matching import is_misnamed_in_case, is_named_by, limits_award
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination import receipt, vote_order
 from suyton.domain.nomination.candidature import find_contradicting_year
@@ -141,7 +141,7 @@ def verify_movement_identified(case: Nomination, movements: Collection[Movement]
     is_for_movement, ids = case.kind is CommendationKind.MOVEMENT, {one.id for one in movements}
     for one in movements:
         is_other_kind = is_named_by(one, case.achievement_id) and limits_award(one, case.award_id)
-        if is_renamed_by(one, case, ids) if is_for_movement else is_other_kind:
+        if is_misnamed_in_case(one, case, ids) if is_for_movement else is_other_kind:
             detail = f"it seems to be for {one.chain} under another name or kind, and does not count in its allowances"
             yield Violation(
                 Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN)
@@ -153,7 +153,7 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     entry = receipt.find_last_receipt_entry(entries)
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return
-    beginning = receipt.read_beginning(case, entries)
+    beginning = receipt.read_original_rules_and_arrival(case, entries)
     limit_from = to_local_date(receipt.get_appraisal_period_start(case, beginning))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"

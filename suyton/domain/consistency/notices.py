@@ -9,10 +9,10 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.notices import Notice
-from suyton.domain.round.announcements import describe_round
+from suyton.domain.round.announcements import build_round_notice_facts
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.sitting.announcements import describe_sitting
+from suyton.domain.sitting.announcements import build_sitting_notice_facts
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 
@@ -44,7 +44,7 @@ def _list_false_notices(
         false = (one for one in newest if one.code in _TO_SIGN and one.account_id != case.signer_id)
         yield from ((one, "no_longer_to_sign", {}) for one in false)
         return
-    facts = describe_sitting(case) if isinstance(case, Sitting) else describe_round(case)
+    facts = build_sitting_notice_facts(case) if isinstance(case, Sitting) else build_round_notice_facts(case)
     readers = case.invitee_ids if isinstance(case, Sitting) else [line.unit_id for line in case.voters]
     if case.stage is SittingStage.CONVENED:
         codes, fact, correction = _OF_MEETING, "meets_at", "sitting_postponed"

@@ -60,7 +60,7 @@ def list_related_awards(
     """Yield warnings of the nominee's other awards and cases that may reward the same achievement."""
     for name in dict.fromkeys(list_similar_deeds(case, record, cases)):
         yield build_doubt("repeat.similar", achievement=name)
-    for other in list_cancelled_alike(case, cases):
+    for other in list_similar_cancelled_cases(case, cases):
         yield build_doubt("repeat.cancelled", award=other.award_id, outcome=other.outcome)
         if other.recovery and other.recovery.money_left_vnd:
             yield build_doubt("repeat.prize_kept", kept=str(other.recovery.money_left_vnd))
@@ -95,7 +95,7 @@ def list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[
             yield other.achievement_name or other.achievement_id
 
 
-def list_cancelled_alike(case: Nomination, cases: Iterable[Nomination]) -> Iterator[Nomination]:
+def list_similar_cancelled_cases(case: Nomination, cases: Iterable[Nomination]) -> Iterator[Nomination]:
     for other in (one for one in cases if one.stage in CANCELLED_STAGES and one.id != case.id):
         is_same_deed = bool(case.achievement_id) and other.achievement_id == case.achievement_id
         is_merit = case.kind is other.kind is CommendationKind.MERIT

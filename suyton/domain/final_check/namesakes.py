@@ -6,13 +6,13 @@ from datetime import datetime, timedelta
 
 from suyton.domain.final_check.doubts import (
     build_doubt,
-    list_cancelled_alike,
     list_holds_and_measures,
+    list_similar_cancelled_cases,
     list_similar_deeds,
     list_unnamed_awards,
     reveals_discipline,
 )
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_open_rivals, list_repeated_honours
+from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_competing_cases, list_repeated_honours
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -38,12 +38,12 @@ class NamesakeEvidence:
     """Their held and cancelled cases, and the open ones and those of the same year that this case could repeat."""
 
 
-def is_worth_comparing(case: Nomination, resemblance: Resemblance) -> bool:
+def should_check_namesake(case: Nomination, resemblance: Resemblance) -> bool:
     """Return whether to check a namesake. One whose name is spelt differently is checked only for a sudden deed."""
     return resemblance > Resemblance.SPELLING or case.kind is CommendationKind.SUDDEN
 
 
-def may_repeat_namesake(case: Nomination, resemblance: Resemblance) -> bool:
+def should_check_namesake_awards(case: Nomination, resemblance: Resemblance) -> bool:
     """Return whether the namesake has the same details, or the case is for a named achievement or once-only award."""
     return resemblance is Resemblance.DETAILS or bool(case.achievement_id) or case.is_once_only
 
@@ -76,7 +76,7 @@ def judge_namesake(
     ]
     for name in dict.fromkeys(list_similar_deeds(case, namesake.record, near)):
         yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
-    for other in list_cancelled_alike(case, near) if case.achievement_id else ():
+    for other in list_similar_cancelled_cases(case, near) if case.achievement_id else ():
         yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
     for one in list_unnamed_awards(case, namesake.record, rulebook) if case.kind is CommendationKind.SUDDEN else ():
         yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit, award=one.award_id, year=str(one.year))
@@ -97,7 +97,7 @@ def list_renaming_doubts(
 def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
     yield from list_repeated_honours(case, namesake.record, rulebook)
     pending = [one for one in namesake.cases if one.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}]
-    yield from list_open_rivals(case, pending)
+    yield from list_competing_cases(case, pending)
     for other in pending:
         is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
         if is_annual and (other.award_id, other.year) == (case.award_id, case.year):

@@ -72,17 +72,17 @@ def may_repeat_an_award(case: Nomination) -> bool:
     return case.kind is CommendationKind.MERIT or bool(map_reservations(case))
 
 
-def list_open_rivals(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
+def list_competing_cases(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
     """Yield the nominee's other cases that claim the same achievement, year or award, reserved yet or not."""
     own = set(list_claim_keys(case, [""]))
     for other in nominee_cases:
         if other.id != case.id:
             shared = own.intersection(list_claim_keys(other, [""]))
-            rivalries = (what for what, _ in sorted(shared) if claims_the_same(case, what, other.period))
+            rivalries = (what for what, _ in sorted(shared) if conflicts_with_reservation(case, what, other.period))
             yield from (Repeat(what, Progress.PROPOSED, other.id, period=other.period) for what in rivalries)
 
 
-def claims_the_same(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
+def conflicts_with_reservation(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
     """Return whether another case with the same claim key and this ``period`` conflicts with the case's reservation."""
     return not map_reservations(case)[what].is_separate_from(period)
 

@@ -30,11 +30,11 @@ def check_movement_identified(candidature: Candidature, movements: Collection[Mo
     elif named := next((one for one in movements if one.id == candidature.achievement_id), None):
         if not all(named.begins_on <= day <= named.ends_on for day in (first, last) if day):
             raise PeriodOutsideMovement(first=named.begins_on.isoformat(), last=named.ends_on.isoformat())
-    elif possible := [one.name for one in movements if _may_be_meant(one, candidature)]:
+    elif possible := [one.name for one in movements if _may_be_for_movement(one, candidature)]:
         raise MovementNotEntered(known=ListFact(possible, "; "))
 
 
-def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
+def _may_be_for_movement(movement: Movement, candidature: Candidature) -> bool:
     """Return whether the proposal has a name like the movement's, or is in its period and would escape its limits."""
     is_limited = limits_award(movement, candidature.award_id)
     lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
@@ -42,7 +42,7 @@ def _may_be_meant(movement: Movement, candidature: Candidature) -> bool:
     return has_similar_name(movement, candidature.achievement_id) or (is_of_its_time and (is_limited or lacks_name))
 
 
-def is_renamed_by(movement: Movement, case: Nomination, movement_ids: Container[str]) -> bool:
+def is_misnamed_in_case(movement: Movement, case: Nomination, movement_ids: Container[str]) -> bool:
     """Return whether a case that names no entered movement seems, by its name and dates, to be for ``movement``."""
     is_unidentified = case.kind is CommendationKind.MOVEMENT and case.achievement_id not in movement_ids
     is_similar = is_unidentified and has_similar_name(movement, case.achievement_id)
@@ -52,14 +52,18 @@ def is_renamed_by(movement: Movement, case: Nomination, movement_ids: Container[
 def check_movement_not_escaped(case: Nomination, movements: Collection[Movement]) -> None:
     """Raise MovementNotEntered if a movement that was entered after the proposal limits the case's award."""
     ids = {one.id for one in movements}
-    if escaped := [one.name for one in movements if limits_award(one, case.award_id) and is_renamed_by(one, case, ids)]:
+    if escaped := [
+        one.name for one in movements if limits_award(one, case.award_id) and is_misnamed_in_case(one, case, ids)
+    ]:
         raise MovementNotEntered(known=ListFact(escaped, "; "), name=case.honoured_name, variant="proposed_before")
 
 
 def is_named_by(movement: Movement, achievement_id: str) -> bool:
     """Return whether the names are the same, apart from numbers and words such as “movement”."""
-    given = _list_telling_words(achievement_id)
-    return achievement_id == movement.id or (bool(given) and given == _list_telling_words(slugify_name(movement.name)))
+    given = _extract_distinctive_words(achievement_id)
+    return achievement_id == movement.id or (
+        bool(given) and given == _extract_distinctive_words(slugify_name(movement.name))
+    )
 
 
 def overlaps_movement(movement: Movement, first: date | None, last: date | None) -> bool:
@@ -68,11 +72,11 @@ def overlaps_movement(movement: Movement, first: date | None, last: date | None)
 
 def has_similar_name(movement: Movement, achievement_id: str) -> bool:
     """Return whether one name has all the words of the other, apart from numbers and words such as “movement”."""
-    own, given = _list_telling_words(slugify_name(movement.name)), _list_telling_words(achievement_id)
+    own, given = _extract_distinctive_words(slugify_name(movement.name)), _extract_distinctive_words(achievement_id)
     return bool(own and given) and (own <= given or given <= own)
 
 
-def _list_telling_words(slug: str) -> set[str]:
+def _extract_distinctive_words(slug: str) -> set[str]:
     for phrase in _GENERIC_PHRASES:
         slug = slug.replace(phrase, "")
     return {word for word in slug.split("-") if word and not word.isdigit()}

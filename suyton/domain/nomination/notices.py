@@ -56,12 +56,12 @@ class NominationNotices(Notices[Nomination]):
         """Build the unit's notice that the procedure defines for a list's act; a repeated signal adds no second one."""
         code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
-        variant = self._name_renumbered_document(act) if act.act is NominationAct.NOTE_NUMBER else ""
+        variant = self._choose_renumbering_variant(act) if act.act is NominationAct.NOTE_NUMBER else ""
         if code:
             facts = drop_empty_values({"number": number, "reason": act.reason, "variant": variant})
             yield self._build_for_unit(code, facts, act.key)
 
-    def _name_renumbered_document(self, act: ListAct) -> str:
+    def _choose_renumbering_variant(self, act: ListAct) -> str:
         """Return the notice's variant: "change" for a later decision, "letter" for a submission upward, else ""."""
         if act.source != f"decision:{self.case.decision_id}":
             return "change"

@@ -19,7 +19,7 @@ LIMIT_FROM_FACT = "limit_from"
 _PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
 _RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
 RECEIPT_HISTORY_TAGS = frozenset({*_PROPOSAL_TAGS, *_RECEIPT_TAGS, *list_audit_tags(NominationAct.REPORT)})
-"""The audit entries that `read_beginning` reads."""
+"""The audit entries that `read_original_rules_and_arrival` reads."""
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ def find_last_receipt_entry(entries: Sequence[Entry]) -> Entry | None:
     return next((one for one in reversed(list_entries_since_proposal(entries)) if one.tag in _RECEIPT_TAGS), None)
 
 
-def read_beginning(case: Nomination, entries: Sequence[Entry]) -> Beginning:
+def read_original_rules_and_arrival(case: Nomination, entries: Sequence[Entry]) -> Beginning:
     entries = list_entries_since_proposal(entries)
 
     def find_first_fact(name: str) -> str:

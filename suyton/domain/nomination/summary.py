@@ -171,14 +171,14 @@ def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
     return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
 
 
-def find_standing_pass(case: Nomination, entries: Sequence[Entry]) -> Entry | None:
+def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> Entry | None:
     """Return the audit entry of the last passed appraisal, or None if another is needed. ``entries`` are in order."""
     if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
         return None
     return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)
 
 
-def find_unclear_pass(appraisal: Entry | None) -> UnclearPass | None:
+def find_pass_with_unproven_conditions(appraisal: Entry | None) -> UnclearPass | None:
     if appraisal is None or appraisal.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
         return None
     needed = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))

@@ -186,7 +186,7 @@ class AwardReader:
         if family := find_key_by_start(_FAMILIES, words):
             bodies.insert(0, strip_start(_FAMILIES[family], words))
             reading = self._read_by_body(family, bodies)
-            if isinstance(reading, NotUnderstood) and self._is_plainly_of_another(bodies):
+            if isinstance(reading, NotUnderstood) and self._is_clearly_from_other_body(bodies):
                 return Guessed(text)
             has_motto = family == "medal" and match_start("vì", bodies[0])  # “Vì sức khỏe nhân dân” is a ministry's
             if has_motto and isinstance(reading, Guessed) and not find_all(self._own, bodies[0]):
@@ -203,7 +203,7 @@ class AwardReader:
         lacks_accents = name.isascii() and not name.isupper()
         return Guessed(reading.value) if lacks_accents and isinstance(reading, Read) else reading
 
-    def _is_plainly_of_another(self, bodies: list[str]) -> bool:
+    def _is_clearly_from_other_body(self, bodies: list[str]) -> bool:
         is_known = any(match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(one))) for one in bodies)
         return is_known and set(map(self.classify_body, bodies)) <= {AwardingBody.OTHER, AwardingBody.UNNAMED}
 

@@ -86,7 +86,7 @@ class ProspectFinder:
         has_support = False
         for condition in candidate.conditions.values():
             if condition.held and not record.attestations:
-                if not any(self._may_hold(one, record, held) for one in condition.held):
+                if not any(self._may_have_required_awards(one, record, held) for one in condition.held):
                     return False
             elif condition.years > 1 and condition.measure in _BY_RATINGS_OR_HONOURS:
                 years = range(self._year - condition.years + 1, self._year + 1)
@@ -98,7 +98,7 @@ class ProspectFinder:
                 has_support |= condition.measure is not Measure.INITIATIVE or bool(record.initiatives)
         return has_support
 
-    def _may_hold(self, holding: Holding, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
+    def _may_have_required_awards(self, holding: Holding, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
         """Return whether the required awards are on record, or could be missing from years that are not closed."""
         first = self._year - (holding.within or RECENT_YEARS) + 1
         possible = {year for year in range(first, self._year + 1) if year not in record.known_years}

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
 from suyton.domain.authority import Role
-from suyton.domain.notices import Addressee, Notice, announce, name_vote_outcome
+from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
@@ -16,7 +16,7 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
     office = Addressee(Role.STANDING_OFFICER, after.standing_body_id)
 
     def tell(code: str, addressees: Iterable[Addressee], **more: str) -> Iterator[Notice]:
-        return announce(code, addressees, step, describe_round(after) | more)
+        return announce(code, addressees, step, build_round_notice_facts(after) | more)
 
     if before.stage is after.stage is RoundStage.SCORING and before.scores_due_at != after.scores_due_at:
         yield from tell("scoring_moved", units)
@@ -24,7 +24,7 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
         yield from tell("ballot_moved", units)
     if before.stage is RoundStage.BALLOTING and after.stage is not before.stage and entry.role == Role.PROCESS:
         is_emptied = after.tally is not None and not after.tally.lines and not entry.reason
-        code = "ballot_emptied" if is_emptied else name_vote_outcome(entry)
+        code = "ballot_emptied" if is_emptied else choose_vote_notice_code(entry)
         yield from tell(code, [*units, office] if entry.reason else units)
     if entry.tag == MEMBERS_CHANGED:
         former = (
@@ -41,6 +41,6 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
         yield from tell("scores_corrected", [office], changes=changes, variant="office")
 
 
-def describe_round(round_: BlocRound) -> dict[str, str]:
+def build_round_notice_facts(round_: BlocRound) -> dict[str, str]:
     until = round_.ballot_closes_at or round_.scores_due_at
     return {"title": f"{round_.bloc_name}, {round_.year}", "until": until.isoformat()}

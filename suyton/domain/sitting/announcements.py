@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 
 from suyton.domain.authority import Role
-from suyton.domain.notices import Addressee, Notice, announce, name_vote_outcome
+from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
 from suyton.domain.procedure import Step
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
@@ -20,7 +20,7 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
 
     def tell(code: str, account_ids: Iterable[str], *others: Addressee) -> Iterator[Notice]:
         members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, one) for one in account_ids)
-        return announce(code, (*members, *others), step, describe_sitting(after))
+        return announce(code, (*members, *others), step, build_sitting_notice_facts(after))
 
     stood_in, stands_in = ({one.account_id for one in state.stand_ins} for state in (before, after))
     yield from tell("stand_in_released", sorted(stood_in - {*after.invitee_ids}))
@@ -36,14 +36,14 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
         removed = _list_paper_opinions_only_in(before, after)
         yield from tell("opinion_removed", (one for one in removed if one != entry.account_id))
     elif before.stage is SittingStage.VOTING and entry.role == Role.PROCESS:
-        yield from tell(name_vote_outcome(entry), after.invitee_ids, *offices)
+        yield from tell(choose_vote_notice_code(entry), after.invitee_ids, *offices)
     elif before.stage is SittingStage.CONVENED and after.stage is SittingStage.CONCLUDED:
         yield from tell("sitting_emptied", after.invitee_ids)
     elif before.stage is SittingStage.TIED and after.stage is SittingStage.CONCLUDED:
         yield from tell("vote_counted", after.invitee_ids, *offices)
 
 
-def describe_sitting(sitting: Sitting) -> dict[str, str]:
+def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
     meets_at, until = sitting.meets_at.isoformat(), (sitting.closes_at or sitting.meets_at).isoformat()
     return {"council": sitting.council_name, "title": sitting.council_name, "meets_at": meets_at, "until": until}
 
@@ -61,5 +61,12 @@ def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iter
     for account_id in {*sitting.with_seats_of(council).invitee_ids} - {*sitting.invitee_ids} if is_coming else ():
         key, role = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}", Role.COUNCIL_MEMBER
         yield Notice(
-            key, role, council.id, sitting.chain, "sitting_convened", at, account_id, describe_sitting(sitting)
+            key,
+            role,
+            council.id,
+            sitting.chain,
+            "sitting_convened",
+            at,
+            account_id,
+            build_sitting_notice_facts(sitting),
         )

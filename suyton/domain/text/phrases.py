@@ -43,22 +43,22 @@ def compile_phrase(pattern: str, *, without_accents: bool = False) -> re.Pattern
     return re.compile(unified)
 
 
-def _compile_for(pattern: str, words: str) -> re.Pattern[str]:
+def _compile_with_or_without_accents(pattern: str, words: str) -> re.Pattern[str]:
     return compile_phrase(pattern, without_accents=words.isascii())
 
 
 def match_start(pattern: str, words: str) -> re.Match[str] | None:
     """Match whole words at the beginning of a normalized phrase."""
-    return _compile_for(rf"(?:{pattern})\b", words).match(words)
+    return _compile_with_or_without_accents(rf"(?:{pattern})\b", words).match(words)
 
 
 def match_whole(pattern: str, words: str) -> re.Match[str] | None:
-    return _compile_for(pattern, words).fullmatch(words)
+    return _compile_with_or_without_accents(pattern, words).fullmatch(words)
 
 
 def find_all(pattern: str, words: str) -> list[re.Match[str]]:
     """List the whole-word matches of a pattern in a normalized phrase."""
-    return list(_compile_for(rf"\b(?:{pattern})\b", words).finditer(words))
+    return list(_compile_with_or_without_accents(rf"\b(?:{pattern})\b", words).finditer(words))
 
 
 def strip_start(pattern: str, words: str) -> str:

@@ -145,10 +145,10 @@ def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_m
     for unit_id in plan.member_unit_ids:
         if unit_id in other_bloc_members:
             raise MemberElsewhere(unit=units.get_history(unit_id).name_on(day))
-    _check_no_lead_gained(plan, units, act)
+    _check_actor_gains_no_leader_role(plan, units, act)
 
 
-def _check_no_lead_gained(plan: BlocYear, units: UnitHistories, act: Act) -> None:
+def _check_actor_gains_no_leader_role(plan: BlocYear, units: UnitHistories, act: Act) -> None:
     actor, scope_id = act.actor.without_inherited_roles(), build_bloc_year_scope(plan.bloc_id, plan.year)
     for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
         is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)

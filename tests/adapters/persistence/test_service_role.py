@@ -32,7 +32,7 @@ def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
 
 
 def test_the_service_can_do_all_its_work(service):
-    assert service.records.is_database_ready()
+    assert service.case_queries.is_database_ready()
     fill(service)
     service.marks.record_verified_chain_heads()
     assert found(service) == []

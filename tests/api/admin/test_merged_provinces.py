@@ -71,7 +71,7 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(pro
 
 async def test_units_and_blocs_go_on_under_the_successor_province(provinces, tmp_path):
     merge(provinces, tmp_path)
-    assert provinces.records.get_province_of_unit("so-y-te").id == "cao-bang"
+    assert provinces.case_queries.get_province_of_unit("so-y-te").id == "cao-bang"
     temporal, openings = caught(provinces)
     leader = provinces.accounts.get_actor("truong-khoi")
     await openings.open_case(leader, "k1", YearWithScores("vhxh", 2023, samples.add_to_now(days=9999)))
@@ -83,7 +83,7 @@ def test_the_central_bodies_work_for_the_merged_province_too(provinces, tmp_path
     office = provinces.accounts.get_actor(EVERYTHING_THERE)
     assert office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER)
     assert not office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER - timedelta(days=2))
-    assert compute_visibility(provinces.records, office, AFTER).everything
+    assert compute_visibility(provinces.case_queries, office, AFTER).everything
     former = provinces.accounts.get_actor("so-noi-vu")
     assert not former.holds(Role.STANDING_OFFICER, "cb-noi-vu", AFTER)
 
@@ -96,4 +96,4 @@ def test_a_province_is_merged_once_nothing_is_left_to_sign(provinces, tmp_path):
     provinces.cases.record_decision(samples.drafted((appraised(provinces, "a", "bac-kan"),)))
     with pytest.raises(DataFileFault, match="decision:d-1"):
         merge(provinces, tmp_path)
-    assert provinces.records.get_province("bac-kan").id == "bac-kan"
+    assert provinces.case_queries.get_province("bac-kan").id == "bac-kan"

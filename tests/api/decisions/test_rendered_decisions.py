@@ -71,7 +71,9 @@ def sources_of(decision: Decision = CODED, nomination: Nomination = AWARDED, **m
     )
     repository = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
     centres = SimpleNamespace(find_province_and_settings=find_no_province_settings)
-    database = SimpleNamespace(records=records, subject_records=None, accounts=None, cases=repository, centres=centres)
+    database = SimpleNamespace(
+        case_queries=records, subject_records=None, accounts=None, cases=repository, province_settings=centres
+    )
     return paper_sources(cast(Database, database), PACKS)
 
 

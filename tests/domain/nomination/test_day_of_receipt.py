@@ -7,7 +7,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.receipt import Beginning, read_beginning
+from suyton.domain.nomination.receipt import Beginning, read_original_rules_and_arrival
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
 from suyton.domain.rules.terms import CommendationKind, CutOff
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination, build_rulebook
@@ -54,5 +54,5 @@ def test_a_ground_that_the_other_rules_lack_comes_back_with_the_old_day():
     case = replace(build_nomination(NominationStage.IN_APPRAISAL), **sudden, **pack_of(rules))
     request = SetDayOfReceipt(build_actor(Role.STANDING_OFFICER), NOW.date(), "Sổ văn bản đến", bare)
     moved = apply_request(case, request, rules)
-    back = replace(request, rules=rules, beginning=read_beginning(moved.state, [moved.entry]))
+    back = replace(request, rules=rules, beginning=read_original_rules_and_arrival(moved.state, [moved.entry]))
     assert (moved.state.ground_id, apply_request(moved.state, back, bare).state.ground_id) == ("", "collective_sudden")

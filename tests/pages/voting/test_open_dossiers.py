@@ -9,7 +9,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.requests import ReturnForSupplement
-from suyton.domain.round.ballot import list_open_dossiers
+from suyton.domain.round.ballot import list_returned_dossiers_missing_vote
 from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.requests import OpenBallot
 from suyton.wording.wording import Wording
@@ -84,8 +84,8 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(regist
 
 def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
     due_at = cases[1].clock.due_at
-    assert list_open_dossiers(round_, cases, registrar.rulebook, due_at) == cases[1:]
-    assert list_open_dossiers(round_, cases, registrar.rulebook, due_at + timedelta(seconds=1)) == ()
+    assert list_returned_dossiers_missing_vote(round_, cases, registrar.rulebook, due_at) == cases[1:]
+    assert list_returned_dossiers_missing_vote(round_, cases, registrar.rulebook, due_at + timedelta(seconds=1)) == ()
 
 
 async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(round_, cases, clerk, recorded):

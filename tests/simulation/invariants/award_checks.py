@@ -113,16 +113,16 @@ class AwardChecks:
 
     def _list_doubts(self, case) -> Iterator[str]:
         """List what refuses no award, but must be shown with it."""
-        person, queries = self._persons.find_person(case.honoured_id), self._view.case_queries
+        person, records = self._persons.find_person(case.honoured_id), self._view.records
         for other in self._view.list_states("nomination"):
             if other.honoured_id in person:
                 if other.id != case.id and other.open_holds and not other.is_closed:
                     yield "an award beside a held case"
             elif other.stage == "awarded" and case.achievement_id == other.achievement_id != "":
-                pair = [queries.get(one.subject_id) for one in (case, other)]
+                pair = [records.get(one.subject_id) for one in (case, other)]
                 people = (*person, *self._persons.find_person(other.honoured_id))
                 if all(pair) and pair[0].name == pair[1].name and _share_period(case, other):
-                    births = {queries[one].birth for one in people} - {""}
+                    births = {records[one].birth for one in people} - {""}
                     if len(births) < 2 and not all(one.staff_number for one in pair):
                         yield "an award for a namesake's deed"
 

@@ -33,7 +33,7 @@ class ExceptionChecks:
         rows = await self._read(f"year={year}") if departures else []
         for what, entry in departures:
             own = [one for one in rows if one["chain"] == entry.chain and _get_sequence(one) == entry.sequence]
-            record = self._view.case_queries.get(entry.chain.removeprefix("subject:"))
+            record = self._view.records.get(entry.chain.removeprefix("subject:"))
             if not own:
                 found.append(Finding(_RULE, f"{what} is not listed", entry.chain))
             elif record and record.name not in json.dumps(own, ensure_ascii=False):

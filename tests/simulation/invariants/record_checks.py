@@ -22,9 +22,9 @@ class RecordChecks:
     def check_act(self, turn: Turn) -> Findings:
         """Check an accepted act before the ledger has it."""
         if turn.step.move == "nomination.destroy_dossier":
-            yield from self._check_erasure(turn.case_queries.keys() - self._view.case_queries.keys())
+            yield from self._check_erasure(turn.records.keys() - self._view.records.keys())
         elif turn.step.move != "record.carry" and not turn.step.body.get("subject_id"):  # a return opens a new record
-            yield from self._check_new_records(turn.case_queries)
+            yield from self._check_new_records(turn.records)
 
     def _check_erasure(self, erased_ids: set[str]) -> Findings:
         for record_id in sorted(erased_ids):
@@ -36,7 +36,7 @@ class RecordChecks:
 
     def _check_new_records(self, before: dict) -> Findings:
         """Check that a name and a date of birth that one record has open no second record."""
-        for new in (one for one in self._view.case_queries.values() if one.id not in before and one.birth):
+        for new in (one for one in self._view.records.values() if one.id not in before and one.birth):
             known = self._persons.list_namesakes(new.name, new.unit_id, before.values())
             people = (self._persons.find_person(one.id) & before.keys() for one in known)
             with_birth = [person for person in people if new.birth in {before[id_].birth for id_ in person}]
@@ -49,7 +49,7 @@ class RecordChecks:
         for record_id, times in Counter(persons.earlier_ids.values()).items():
             if times > 1:
                 yield Finding(_RULE, "a person's records fork", record_id)
-        stored = {one.id: one.earlier_id for one in view.case_queries.values() if one.earlier_id}
+        stored = {one.id: one.earlier_id for one in view.records.values() if one.earlier_id}
         if stored != persons.earlier_ids:
             yield Finding(_RULE, "records are linked otherwise than was entered", f"{stored} {persons.earlier_ids}")
         for person in sorted(set(map(persons.find_person, persons.earlier_ids)), key=sorted):
@@ -59,7 +59,7 @@ class RecordChecks:
                     self._disagreements.add((what, person))
 
     def _list_disagreements(self, person: frozenset[str]) -> Iterator[str]:
-        if len({self._view.case_queries[one].birth for one in person} - {""}) > 1:
+        if len({self._view.records[one].birth for one in person} - {""}) > 1:
             yield "dates of birth"
         pairs = combinations(self._persons.list_facts(person, "rating"), 2)
         if any(a.year == b.year and a.what != b.what and not a.record_ids & b.record_ids for a, b in pairs):
@@ -68,9 +68,7 @@ class RecordChecks:
     def check_facts(self) -> Findings:
         """Check the facts of the persons whose records the step has changed."""
         persons, view = self._persons, self._view
-        touched = {
-            one.partition(":")[2] for one in view.touched if one.startswith("subject:")
-        } & view.case_queries.keys()
+        touched = {one.partition(":")[2] for one in view.touched if one.startswith("subject:")} & view.records.keys()
         if any(one.startswith("history_import:") for one in view.touched):  # a row that is skipped touches no record
             touched |= {id_ for fact in persons.list_possible_facts() for id_ in fact.record_ids}
         changed = {id_ for one in touched for id_ in persons.find_person(one)}

@@ -64,7 +64,7 @@ class PlainPapers:
         lines = [EMPTY_PAGE, decision.title, decision.award_id, *names]
         return "\n".join([*lines, f"{decision.total_vnd} {refers_on or ''}", ""]).encode()
 
-    def lay_test(self, bound: BoundCertificate) -> bytes:
+    def render_signing_test_page(self, bound: BoundCertificate) -> bytes:
         return f"{EMPTY_PAGE}\n{bound.holder}\n".encode()
 
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:

@@ -20,7 +20,7 @@ from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
 
 from api.services.background.tasks import run_act_with_retries
-from api.services.temporal.full_repair import list_owed
+from api.services.temporal.full_repair import list_pending_messages_and_counts
 from api.services.temporal.repairs import CaseGap, Gap
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.database import Database
@@ -116,7 +116,7 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_resu
     assert office.get_stage(lost) == "in_ballot"
     found = await list_out_of_sync(office)
     assert [(one.chain, one.gap) for one in found] == [(f"nomination:{lost}", Gap.GONE)]
-    assert list_owed(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
+    assert list_pending_messages_and_counts(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
     await office.repairs.restart_workflows(found)
     await office.wait_for_stage(lost, "in_appraisal")
     assert await list_out_of_sync(office) == []

@@ -12,14 +12,14 @@ from suyton.domain.decision.revocation import SeenRevocations
 from suyton.ports.documents import RevocationStore
 
 
-def list_possible_signers(trusted: TrustSnapshot, files: Iterable[bytes]) -> list[x509.Certificate]:
+def list_possible_crl_signers(trusted: TrustSnapshot, files: Iterable[bytes]) -> list[x509.Certificate]:
     """List the trust store's authorities, and the issuer certificates bundled in these signing certificate files."""
     return [*trusted.authorities, *(one for file in files for one in parse_x509_certificates(file)[1:])]
 
 
 def remember_revocations(trusted: TrustSnapshot, store: RevocationStore, files: Iterable[bytes]) -> None:
     """Store the entries of the lists and OCSP answers in use. Call it before any of them is replaced or removed."""
-    for seen in _iter_verified_entries(trusted, list_possible_signers(trusted, files)):
+    for seen in _iter_verified_entries(trusted, list_possible_crl_signers(trusted, files)):
         new = set(seen.entries.values())
         for known in trusted.remembered:
             if known.signer == seen.signer:

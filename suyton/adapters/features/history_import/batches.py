@@ -30,7 +30,7 @@ from suyton.domain.features.history_import.model import (
     ImportAct,
     ImportStage,
     apply_import_act,
-    build_process_act,
+    build_system_import_act,
 )
 from suyton.domain.features.history_import.plan import KnownFacts, ListedFact, Overlap, RecordChange, list_copies
 from suyton.domain.invariants import Invariant, Violation
@@ -250,7 +250,7 @@ def _log_record_changes(
     at: datetime,
     key_suffix: str = "",
 ) -> None:
-    entry = apply_import_act(case, import_act, build_process_act(case, import_act, at)).entry
+    entry = apply_import_act(case, import_act, build_system_import_act(case, import_act, at)).entry
     entries = []
     for subject_id, unit_id in unit_by_subject.items():
         facts = {"source": case.chain, "list_hash": case.file.sha256, "fact_count": str(fact_counts[subject_id])}

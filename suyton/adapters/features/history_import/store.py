@@ -44,7 +44,7 @@ from suyton.domain.features.history_import.model import (
     ImportAct,
     ImportStage,
     apply_import_act,
-    build_process_act,
+    build_system_import_act,
 )
 from suyton.domain.features.history_import.plan import (
     HistoryPlan,
@@ -261,6 +261,8 @@ def _advance_or_finish(
 ) -> None:
     row.next_batch += 1
     if row.next_batch == len(row.state.batches):
-        step = apply_import_act(row.state, finish, build_process_act(row.state, finish, datetime.now(UTC)), totals)
+        step = apply_import_act(
+            row.state, finish, build_system_import_act(row.state, finish, datetime.now(UTC)), totals
+        )
         row.state = step.state
         append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)

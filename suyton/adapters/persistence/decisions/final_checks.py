@@ -31,7 +31,7 @@ from suyton.domain.final_check.repeats import (
     Progress,
     Repeat,
     Repeated,
-    claims_the_same,
+    conflicts_with_reservation,
     list_claim_keys,
     may_repeat_an_award,
 )
@@ -252,7 +252,11 @@ def _read_rivals(
     holders = read_claim_holders(session, chain.from_iterable(keys.values()))
     held = [(case, key[0], id_) for case in cases for key in keys[case.id] for id_ in holders[key] if id_ != case.id]
     periods = read_achievement_periods(session, {holder for *_, holder in held})
-    pairs = [(case.id, what, holder) for case, what, holder in held if claims_the_same(case, what, periods[holder])]
+    pairs = [
+        (case.id, what, holder)
+        for case, what, holder in held
+        if conflicts_with_reservation(case, what, periods[holder])
+    ]
     others = _read_progress(session, {holder for *_, holder in pairs})
     decision_ids = {one.nomination_id: decision.id for decision in decisions for one in decision.standing}
     rivals: defaultdict[str, list[Repeat]] = defaultdict(list)

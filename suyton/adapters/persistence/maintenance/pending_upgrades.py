@@ -95,7 +95,7 @@ def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
             acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved)
         else:
             acts = unsent_messages.list_unsent_acts_of_decision(case, reserved)
-    left = unsent_messages.list_unheard_withdrawals(case, nominations, changed)
+    left = unsent_messages.list_unsent_withdrawals(case, nominations, changed)
     return [*address_to_nominations(acts), *(build_withdrawal(one, case.chain, str(one.revision)) for one in left)]
 
 

@@ -15,7 +15,7 @@ from suyton.adapters.persistence.records.subject_names import build_record_unit_
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.final_check.namesakes import NamesakeEvidence, is_worth_comparing, may_repeat_namesake
+from suyton.domain.final_check.namesakes import NamesakeEvidence, should_check_namesake, should_check_namesake_awards
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.fact_acts import Subject
@@ -65,7 +65,7 @@ def read_namesakes(
 ) -> list[tuple[NamesakeEvidence, ...]]:
     """Read the namesakes of each case's nominee, given by their record, with the same number of queries for any list."""
     duplicates = [
-        {one: resemblance for one, resemblance in some.items() if is_worth_comparing(case, resemblance)}
+        {one: resemblance for one, resemblance in some.items() if should_check_namesake(case, resemblance)}
         for case, some in zip(cases, _read_possible_duplicates(session, nominees), strict=True)
     ]
     subjects = [*dict.fromkeys(one for some in duplicates for one in some)]
@@ -77,7 +77,7 @@ def read_namesakes(
     repeating = [
         case
         for case, some in zip(cases, duplicates, strict=True)
-        if any(may_repeat_namesake(case, one) for one in some.values())
+        if any(should_check_namesake_awards(case, one) for one in some.values())
     ]
     is_alike = row.kind.in_({one.kind for one in repeating}) | row.award_id.in_({one.award_id for one in repeating})
     is_current = ~row.is_closed | row.year.in_({one.year for one in repeating})

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.records.namesakes import read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
-from suyton.domain.final_check.repeats import list_open_rivals
+from suyton.domain.final_check.repeats import list_competing_cases
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
@@ -32,7 +32,7 @@ def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[N
     cases = list_live_cases(session, person)
     conflicts = []
     for check in read_final_checks(session, cases):
-        repeats = (*check.list_repeats(), *list_open_rivals(check.case, cases))
+        repeats = (*check.list_repeats(), *list_competing_cases(check.case, cases))
         # Of several repeats of one kind, the first is the furthest on.
         first = {repeat.what: repeat for repeat in reversed(repeats)}
         conflicts += [(check.case, check.describe(repeat)) for repeat in first.values()]

@@ -73,7 +73,7 @@ _PLACE_AND_DATE = re.compile(r"(?i)^[^,\n]{1,30}, *(?=ng[àa]y\b)")
 
 
 @lru_cache(CACHED_TEXTS)
-def has_reservation(text: str) -> bool:
+def says_not_yet_granted(text: str) -> bool:
     """Return whether a text has a phrase such as “đề nghị” or “chưa”, which says that something is not granted yet."""
     return bool(find_all(_RESERVATION, normalize_award_phrase(text)))
 
@@ -91,7 +91,7 @@ class GrantReader:
         words = normalize_award_phrase(text)
         if match_start(_CITATION, words):
             return True
-        if has_reservation(text) or says_revoked(text) or "?" in text:
+        if says_not_yet_granted(text) or says_revoked(text) or "?" in text:
             return False
         clauses = _CLAUSE_END.split(_drop_decisions(re.sub(r'[“"][^”"]*[”"]', " ", _PLACE_AND_DATE.sub("", text))))
         return bool(match_whole(_LETTERHEAD, words)) or all(map(self._is_understood, clauses))
@@ -99,7 +99,7 @@ class GrantReader:
     def is_doubtful_remark(self, text: str) -> bool:
         """Return whether a remark says that an award is not granted yet, or mentions awards in unknown words."""
         is_about_awards = find_all(_ABOUT_AWARDS, normalize_award_phrase(text))
-        return not self.is_grant(text) if is_about_awards else has_reservation(text)
+        return not self.is_grant(text) if is_about_awards else says_not_yet_granted(text)
 
     def _is_understood(self, clause: str) -> bool:
         words = normalize_award_phrase(_mark_proper_names(clause))

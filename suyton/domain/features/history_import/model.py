@@ -144,6 +144,6 @@ def apply_import_act(
     return Step(after, build_audit_entry(permission, act, case.chain, case.stage, after.stage, facts))
 
 
-def build_process_act(case: HistoryImport, import_act: ImportAct, at: datetime) -> Act:
+def build_system_import_act(case: HistoryImport, import_act: ImportAct, at: datetime) -> Act:
     """Build an act that the system does on an import; its idempotency key lets it occur once per import."""
     return Act(f"{case.chain}:{import_act}", SYSTEM_ACTOR, at)

@@ -83,7 +83,7 @@ _YEARS = re.compile(
 
 
 @lru_cache(CACHED_TEXTS)
-def take_years(text: str) -> tuple[str, str]:
+def split_off_years(text: str) -> tuple[str, str]:
     """Split a text into the years that it names, as written, and the rest. Remove any decision from it first."""
     return ", ".join(_YEARS.findall(text)), _YEARS.sub(" ", text)
 
@@ -139,7 +139,7 @@ class WrittenDecision:
 
 @lru_cache(CACHED_TEXTS)
 def _read_body(text: str) -> str:
-    return find_body(_AROUND_BODY.sub("", trim(take_years(text[:MAX_PHRASE_LENGTH])[1])))
+    return find_body(_AROUND_BODY.sub("", trim(split_off_years(text[:MAX_PHRASE_LENGTH])[1])))
 
 
 def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:

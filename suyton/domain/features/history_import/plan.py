@@ -272,7 +272,9 @@ def plan_history_import(
     for subject_id, own in positions.items():
         match = max((matches[position] for position in own), key=lambda one: one.is_new)
         # An award of this service is on record already, whichever of the namesakes it went to.
-        granted = (fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_here(fact))
+        granted = (
+            fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_in_this_service(fact)
+        )
         known = KnownFacts((*recorded.get(subject_id, ()), *granted))
         added = added_by_person[person_ids.get(subject_id, subject_id)]
         new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
@@ -311,7 +313,7 @@ def _is_imported_and_confirmed(fact: RecordedFact) -> bool:
     return fact.standing is FactStanding.CONFIRMED and bool(get_import_file_hash(fact.content))
 
 
-def _is_granted_here(fact: RecordedFact) -> bool:
+def _is_granted_in_this_service(fact: RecordedFact) -> bool:
     return fact.standing in {FactStanding.DECIDED, FactStanding.ANNULLED}
 
 

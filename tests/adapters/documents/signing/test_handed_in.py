@@ -32,7 +32,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
         place = split_authority_file(content, "x")[0].place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
     for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (OFFICE, kit.office, SEAL)):
-        page = papers.lay_test(BoundCertificate(holder, "bac-kan", issued.described, AT))
+        page = papers.render_signing_test_page(BoundCertificate(holder, "bac-kan", issued.described, AT))
         signed = signer.sign(page, SignatureSpec(holder, field, AT), SECRET)
         checker.check_added(page, signed, field, (issued.fingerprint,))
 

@@ -87,7 +87,7 @@ def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(populated
 
 
 def test_what_has_no_chain_any_more_is_known_by_its_subject(populated):
-    chains = {hashed.entry.chain for hashed in populated.records.list_audit_entries(HistoryFilter()).items}
+    chains = {hashed.entry.chain for hashed in populated.case_queries.list_audit_entries(HistoryFilter()).items}
     tamper(populated, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
     assert set(found(populated)) == chains - {"bloc:vhxh", "account:lan"}
 

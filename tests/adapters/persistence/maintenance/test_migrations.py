@@ -117,13 +117,13 @@ def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_ur
             state = get_type_adapter(Nomination).dump_python(stored, mode="json")
             connection.execute(insert(table).values(whole | {"state": state}))
         old.migrate()
-        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == "Ban Dân tộc"
+        assert old.case_queries.list_nomination_rows(NominationFilter()).items[0].unit_name == "Ban Dân tộc"
         moved = replace(stored, unit_name="Ban Dân tộc và Tôn giáo", revision=stored.revision + 1)
         state = get_type_adapter(Nomination).dump_python(moved, mode="json")
         with old.engine.begin() as connection:
             connection.execute(update(table).values(state=state, revision=moved.revision))
         old.migrate()
-        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == moved.unit_name
+        assert old.case_queries.list_nomination_rows(NominationFilter()).items[0].unit_name == moved.unit_name
 
 
 def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
@@ -163,11 +163,11 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
         MessageRow.__table__.drop(old.engine)
         old.migrate()
         first, last = (samples.add_to_now(days=day).date() for day in (0, 1))
-        assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
-        assert old.records.with_past_day(last).count_cases_without_snapshot("round", EVERYTHING) == 0
-        assert old.records.with_past_day(first).list_rounds().items == ()
-        assert old.records.with_past_day(first).count_cases_without_snapshot("round", EVERYTHING) == 1
-        assert list(old.records.find_broken_audit_links()) == []
+        assert old.case_queries.with_past_day(last).get_round(scored.state.id) == scored.state
+        assert old.case_queries.with_past_day(last).count_cases_without_snapshot("round", EVERYTHING) == 0
+        assert old.case_queries.with_past_day(first).list_rounds().items == ()
+        assert old.case_queries.with_past_day(first).count_cases_without_snapshot("round", EVERYTHING) == 1
+        assert list(old.case_queries.find_broken_audit_links()) == []
 
 
 def test_units_are_settled_where_their_blocs_are(blank_url):
@@ -185,13 +185,13 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
                 blank: dict[str, object] = dict.fromkeys(table.c.keys(), "")
                 connection.execute(insert(table).values(blank | given))
         old.migrate()
-        assert old.records.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
-        assert old.records.get_province_of_unit("so-y-te").id == "bac-kan"
+        assert old.case_queries.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
+        assert old.case_queries.get_province_of_unit("so-y-te").id == "bac-kan"
 
 
 def test_a_blank_database_is_not_ready(blank_url):
     with Database.connect(blank_url) as blank:
-        assert not blank.records.is_database_ready()
+        assert not blank.case_queries.is_database_ready()
 
 
 def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(blank_url):

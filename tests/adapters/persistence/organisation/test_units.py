@@ -53,17 +53,17 @@ def officer_of(database: Database, unit_id: str) -> Actor:
 def test_a_name_is_entered_once_however_often_it_is_sent(province):
     first = province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", NOW)
     assert province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", add_to_now(days=3)) == first
-    unit = province.records.get_unit_histories().get_history("ban-dan-toc")
+    unit = province.case_queries.get_unit_histories().get_history("ban-dan-toc")
     assert unit.names == (NAME,)
     assert unit.name_on(date(2023, 11, 30)) == "Ban Dân tộc"
-    (entered,) = province.records.list_chain_entries("unit:ban-dan-toc")
+    (entered,) = province.case_queries.list_chain_entries("unit:ban-dan-toc")
     assert (entered.entry.tag, entered.hash) == ("standing:unit:renamed", first.hash)
 
 
 def test_setting_the_province_up_again_leaves_later_names_alone(province):
     province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", NOW)
     province.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc"))
-    assert province.records.get_unit_histories().get_history("ban-dan-toc").names == (NAME,)
+    assert province.case_queries.get_unit_histories().get_history("ban-dan-toc").names == (NAME,)
 
 
 def test_only_the_standing_body_of_the_province_enters_changes(province):
@@ -75,7 +75,7 @@ def test_only_the_standing_body_of_the_province_enters_changes(province):
             province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, actor, "k1", NOW)
         with pytest.raises(NotAuthorised):
             province.units.set_bloc_leaders("vhxh", 2024, ("x", "so-y-te"), actor, "k1", NOW)
-    assert province.records.count_audit_chains() == 0
+    assert province.case_queries.count_audit_chains() == 0
 
 
 def test_a_refused_change_leaves_nothing_behind(province):
@@ -89,8 +89,8 @@ def test_a_refused_change_leaves_nothing_behind(province):
         province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k3", NOW)
     with pytest.raises(IdempotencyKeyReused):
         province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k2", NOW)
-    assert len(province.records.list_chain_entries("unit:ban-dan-toc")) == 1
-    assert province.records.count_audit_chains() == 1
+    assert len(province.case_queries.list_chain_entries("unit:ban-dan-toc")) == 1
+    assert province.case_queries.count_audit_chains() == 1
 
 
 def test_an_end_is_entered_once_and_nothing_after_it(province):
@@ -100,7 +100,7 @@ def test_an_end_is_entered_once_and_nothing_after_it(province):
     with pytest.raises(WrongStage):
         province.units.merge_or_dissolve("ban-dan-toc", dissolution, STANDING, "k2", NOW)
     province.units.merge_or_dissolve("x", dissolution, STANDING, "k3", NOW)
-    units = province.records.get_unit_histories()
+    units = province.case_queries.get_unit_histories()
     assert units.get_history("ban-dan-toc").ending == INTO_HEALTH
     assert (units.get_history("x").ending, units.resolve_active_unit_id("x", date(2025, 1, 1))) == (dissolution, "")
 
@@ -134,8 +134,8 @@ def test_a_rotation_is_entered_once_and_takes_over_the_members(province):
     first = province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     assert province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW) == first
     year = BlocYear("vhxh", 2024, "x", "ban-dan-toc", ("ban-dan-toc", "x"))
-    assert province.records.get_bloc_year("vhxh", 2024) == year
-    (entered,) = province.records.list_chain_entries("bloc:vhxh")
+    assert province.case_queries.get_bloc_year("vhxh", 2024) == year
+    (entered,) = province.case_queries.list_chain_entries("bloc:vhxh")
     expected = {"year": "2024", "leader": "x", "deputy": "ban-dan-toc"}
     assert entered.entry.facts.items() >= expected.items()
     with pytest.raises(Unknown):
@@ -144,7 +144,7 @@ def test_a_rotation_is_entered_once_and_takes_over_the_members(province):
 
 def test_the_audit_log_of_a_newly_founded_bloc_verifies(province):
     province.units.create_bloc(Bloc("moi", "Khối mới", "bac-kan"), STANDING, "k1", NOW)
-    assert list(province.records.find_broken_audit_links()) == []
+    assert list(province.case_queries.find_broken_audit_links()) == []
 
 
 def test_a_year_whose_round_is_open_keeps_its_leaders(province):
@@ -161,7 +161,7 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province
     next_leader = officer_of(province, "x")
     after_scoring = samples.add_to_now(days=21)
     for actor, awaited in ((leader, True), (everywhere, True), (next_leader, False)):
-        acts = [task.act for task in province.records.list_user_tasks(actor, after_scoring)]
+        acts = [task.act for task in province.case_queries.list_user_tasks(actor, after_scoring)]
         assert ("adopt_scores" in acts) is awaited, actor.account_id
 
 
@@ -185,7 +185,7 @@ def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
     afterwards = datetime(2030, 1, 1, tzinfo=UTC)
     with pytest.raises(DocumentNotPrepared):
         province.cases.record_decision(samples.signed(prepared, afterwards))
-    assert province.records.get_decision(prepared.id).stage is DecisionStage.IN_SIGNING
+    assert province.case_queries.get_decision(prepared.id).stage is DecisionStage.IN_SIGNING
 
 
 def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlier(province):
@@ -194,11 +194,11 @@ def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlie
     (recipient,) = issued.recipients
     assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
     assert recipient.name_at_achievement == "Ban Dân tộc"
-    assert province.records.get_decision(issued.id) == issued
-    entered = province.records.list_chain_entries(issued.chain)[-2].entry
+    assert province.case_queries.get_decision(issued.id) == issued
+    entered = province.case_queries.list_chain_entries(issued.chain)[-2].entry
     assert entered.tag == "signer:decision:prepared"
     assert entered.facts[recipient.nomination_id] == "Sở Dân tộc và Tôn giáo"
-    assert province.records.get_nomination(recipient.nomination_id).unit_name == "Ban Dân tộc"
+    assert province.case_queries.get_nomination(recipient.nomination_id).unit_name == "Ban Dân tộc"
 
 
 def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(province):
@@ -213,7 +213,7 @@ def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
     province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 16, tzinfo=UTC))
     assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [("Ban Dân tộc", "")]
-    assert set(province.records.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256"}
+    assert set(province.case_queries.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256"}
 
 
 def test_two_mergers_at_once_make_no_cycle(province):
@@ -231,4 +231,4 @@ def test_a_change_sent_twice_at_once_is_entered_once(province):
     sending = partial(province.units.rename_unit, "ban-dan-toc", NAME, STANDING, "k1", NOW)
     done, errors = race([sending] * 4)
     assert (len(set(done)), errors) == (1, [])
-    assert len(province.records.list_chain_entries("unit:ban-dan-toc")) == 1
+    assert len(province.case_queries.list_chain_entries("unit:ban-dan-toc")) == 1

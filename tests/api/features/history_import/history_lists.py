@@ -5,7 +5,7 @@ from datetime import date
 from io import StringIO
 
 from api.features.history_import.check import HistoryCheck, check_history_spreadsheet
-from api.features.history_import.setting import HistorySetting
+from api.features.history_import.setting import HistoryImportContext
 from api.features.list_import.list_preview import RowFilter
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
@@ -22,7 +22,7 @@ UNITS = {
     "noi-vu": "Sở Nội vụ",
     "tt": "Thanh tra tỉnh",
 }
-SETTING = HistorySetting(
+SETTING = HistoryImportContext(
     Province("bac-kan", "Tỉnh Bắc Kạn", "noi-vu", "Sở Nội vụ", "hoi-dong"),
     ["Tỉnh Bắc Kạn"],
     {id_: [name] for id_, name in UNITS.items()},
