@@ -64,7 +64,9 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
     ballot = tally = None
     try:
         of_sitting.ConfirmPaperCount(ctx.actor, "").require_permission(sitting, ctx.now)
-        cases = ctx.container.case_queries.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
+        cases = ctx.container.case_queries.find_current_nominations(
+            one.nomination_id for one in sitting.agenda
+        ).values()
         if not cases:
             raise NoCandidates()
         rulebook = load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)

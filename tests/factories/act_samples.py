@@ -6,6 +6,7 @@ something that an ordinary case lacks, or names a part of the case.
 
 import re
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
@@ -19,6 +20,7 @@ from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot.paper_count import PaperCount, PaperVotes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE
+from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_nomination
 from suyton.domain.nomination.incidents import (
     AllowanceReason,
@@ -171,7 +173,8 @@ def _apply_each_signalled_act(case: Any) -> Iterator[Any]:
     act = Act("sample", SYSTEM_ACTOR, _NOW, "Đơn")
     for name, signalled in SIGNALLED_ACTS.items():
         message = ListAct(name, "sitting:s", act.key, act.reason, facts=signalled.example)
-        yield signalled.read(message).apply_change(case, act, _load_rulebook()).state
+        with suppress(DomainError):  # an act may refuse a blank case
+            yield signalled.read(message).apply_change(case, act, _load_rulebook()).state
 
 
 @cache

@@ -36,12 +36,14 @@ class CandidateProfile:
 
 def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
     """Load profiles by nomination id without checking visibility: whoever votes on a round may read it."""
-    cases = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in candidates)
+    cases = ctx.queries_as_of_day.find_current_nominations(one.nomination_id for one in candidates)
     return build_candidate_profiles(ctx, cases.values())
 
 
-def build_candidate_profiles(ctx: PageContext, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
-    queries, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases)
+def build_candidate_profiles(
+    ctx: PageContext, cases: Collection[Nomination], *, checks_conditions: bool = True
+) -> dict[str, CandidateProfile]:
+    queries, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases, checks_conditions=checks_conditions)
     rounds = queries.find_rounds_by_id({one.round_id for one in cases})
     profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id), summaries[one.id]) for one in cases}
     lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}

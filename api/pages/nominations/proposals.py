@@ -122,7 +122,7 @@ def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
     """Return the first award that the unit is not yet proposed for, or else the first of all."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
     ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
-    existing = ctx.container.case_queries.find_nominations_by_id(ids)
+    existing = ctx.container.case_queries.find_current_nominations(ids)
     unproposed = (award for case, award in ids.items() if case not in existing)
     return next(unproposed, opening.awards[0].id)
 

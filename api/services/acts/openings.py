@@ -493,7 +493,7 @@ class CaseOpener:
         """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
         if not nomination_ids:
             raise errors.NoCandidates()
-        found = self._queries.find_nominations_by_id(nomination_ids)
+        found = self._queries.find_current_nominations(nomination_ids)
         if unknown := [one for one in nomination_ids if one not in found]:
             raise errors.Unknown(noun="nomination", id=unknown[0])
         nominations = tuple(found[one] for one in dict.fromkeys(nomination_ids))

@@ -208,7 +208,8 @@ class CaseQueries(
         )
         return self._list_values(query.order_by(NominationRow.id))
 
-    def find_nominations_by_id(self, ids: Iterable[str]) -> dict[str, Nomination]:
+    def find_current_nominations(self, ids: Iterable[str]) -> dict[str, Nomination]:
+        """Return today's states, even if these queries are for a past day: no snapshot holds a whole nomination."""
         query = select(NominationRow.state).where(NominationRow.id.in_(tuple(ids)))
         return {one.id: one for one in self._list_values(query)}
 

@@ -151,6 +151,23 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
     assert "Điểm cần cân nhắc" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
 
 
+async def test_a_long_convening_form_says_that_it_checks_conditions_on_request(visitor, populated, monkeypatch):
+    records, office = populated.database.subject_records, populated.actor("so-noi-vu")
+    populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
+    measure = Discipline("warning", date(2023, 6, 1))
+    records.declare("so-lao-dong", "f-warning", measure, PAPER, office, "declare-warning", populated.now)
+    records.confirm("so-lao-dong", "f-warning", office, "confirm-warning", populated.now)
+
+    async def read_warning_and_offer(url):
+        words = (await open_as(visitor, "thu-ky", url)).words
+        return "Điểm cần cân nhắc" in words, "Kiểm tra ngay" in words
+
+    assert await read_warning_and_offer("/sittings/new") == (True, False)
+    monkeypatch.setattr("api.pages.sittings.MOST_CASES_CHECKED", 0)
+    assert await read_warning_and_offer("/sittings/new") == (False, True)
+    assert await read_warning_and_offer("/sittings/new?check=true") == (True, False)
+
+
 async def test_a_decisions_cover_page_sums_it_up(app, populated):
     cover = read_cover_page(app, populated.database.case_queries.get_decision("d-0"))
     assert [
