@@ -28,7 +28,7 @@ class PrivateAddress(Exception):
 
 @dataclass(frozen=True)
 class DeliveryResult:
-    """The outcome of a request: an HTTP status, or a word for why there was no response."""
+    """The outcome of a request: an HTTP status, or an error code if there was no response."""
 
     status: str
     headers: Mapping[str, str] = field(default_factory=dict)

@@ -98,7 +98,7 @@ def _run_and_record(stores: Stores, job: Job, action: Callable[[], int]) -> int:
 
 
 def _record_outcome(stores: Stores, job: Job, failure: str) -> None:
-    """Record it if the database can be used; if not, the backup's age reveals the failure later."""
+    """Record the job's outcome if the database is usable; otherwise the backup's age reveals the failure later."""
     url = stores.service or stores.databases[MAIN_DATABASE]  # the owner's URL may be the cause
     with suppress(SQLAlchemyError, CannotStart):
         if copying.find_database_state(url) is copying.DatabaseState.FILLED:

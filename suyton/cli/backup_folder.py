@@ -47,7 +47,7 @@ class BackupFolder:
             return None
 
     def list_parts(self) -> set[str]:
-        """List the databases that it holds or once held."""
+        """List the names of the database files that are in the folder or listed in ``about.txt``."""
         return {one.name for one in self.path.iterdir() if PART_NAME.fullmatch(one.name)} | set(self._read_hashes())
 
     def write_about(self, description: str, parts: Iterable[str]) -> None:
@@ -58,7 +58,7 @@ class BackupFolder:
         return self._read_about().partition("\n")[0] or f"the backup {self.path.name}"
 
     def check_part(self, name: str) -> None:
-        """Raise BackupDamaged unless the part can be read and has its hash, which older backups lack."""
+        """Raise BackupDamaged unless this database file is readable and matches its recorded hash, if it has one."""
         if not (self.path / name).is_file():
             raise BackupDamaged(self.path / name, "missing")
         check_backup_readable(self.path / name)

@@ -53,7 +53,7 @@ CHECKED_AFRESH = frozenset({"invariants_violated", "columns_stale"})
 
 
 class Severity(Enum):
-    """From the worst to the best, each with its sign."""
+    """The severity of a diagnosis, from worst to best; each value is the symbol that is printed."""
 
     DAMAGED = "✗"
     UNCHECKED = "?"
@@ -221,7 +221,7 @@ class ServiceChecks(ExitStack):
                 yield from self._describe_problems([problem])
 
     def _check_api(self) -> Iterator[Diagnosis]:
-        """Ask for readiness, and report what only the API's own process can see."""
+        """Query the API's readiness endpoint, and yield the problems that no other check has reported."""
         settings = self._read_running_settings()
         local = () if self._is_embedded else (f"http://{_bracket_ipv6(settings.api_host)}:{settings.api_port}",)
         urls = [f"{one}/health/ready" for one in dict.fromkeys((*local, settings.public_url))]

@@ -85,7 +85,7 @@ def verify_service_data(
 
 
 def check_database(environ: Mapping[str, str], home: Path, check: Callable[[Database], int]) -> int:
-    """Run ``check`` on the service's database. If it breaks off, return 1 for damage and 2 for any other cause."""
+    """Run ``check`` on the service's database. If it raises, return 1 for database damage and 2 otherwise."""
     try:
         return run_on_database(environ, home, check)
     except Exception as error:
@@ -93,7 +93,7 @@ def check_database(environ: Mapping[str, str], home: Path, check: Callable[[Data
 
 
 def _report_failed_check(error: Exception) -> int:
-    """Print the cause, or a defect's traceback: left to Python, that would exit with 1, which means damage."""
+    """Print the error's cause or traceback, and return exit status 1 for database damage, else 2."""
     cause = describe_operator_error(error, get_console_language()) or "".join(traceback.format_exception(error))
     return print_error(cause, status=1 if is_database_damage(error) else 2)
 

@@ -130,7 +130,7 @@ async def _only_look(database: Database, repairs: WorkflowRepairer) -> RepairRep
 async def repair_cases(
     database: Database, repairs: WorkflowRepairer, *, trust_database: bool, settling: timedelta = SETTLING_TIME
 ) -> RepairReport:
-    """Repair the workflows, and then the nominations whose message a worker of an earlier release did not store."""
+    """Repair the workflows, then store the messages to nominations that a worker of an earlier release left unsent."""
     report = await repair_all(database, repairs, trust_database=trust_database)
     # After the urgent part: this reads every case.
     if report.remaining or not (stranding := await asyncio.to_thread(find_stranding_lists, database, settling)):
@@ -142,7 +142,7 @@ async def repair_cases(
 
 
 def find_stranding_lists(database: Database, settling: timedelta = SETTLING_TIME) -> tuple[CaseGap, ...]:
-    """List the rounds, sittings and decisions that are done with a nomination which no message tells so."""
+    """List the rounds, sittings and decisions that finished with a nomination but stored no message to tell it."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
     senders -= {one.sender for one in database.messages.list_backlogs()}
     return tuple(CaseGap(one, Gap.STRANDED, 0) for one in sorted(senders))

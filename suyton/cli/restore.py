@@ -95,7 +95,7 @@ def _check_backup(stores: Stores, source: BackupFolder, *, without_temporal: boo
 
 
 def _require_yes(question: str, *, can_be_undone: bool = False) -> None:
-    """Raise CannotStart unless the answer is yes. A script that gives no input agrees only to what can be undone."""
+    """Ask the question, and raise CannotStart unless the answer is yes. No input counts as yes if ``can_be_undone``."""
     try:
         answer = input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower()
     except (EOFError, OSError):  # nohup makes the input unreadable
@@ -134,7 +134,7 @@ def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -
 
 
 def _try_saving(current: Stores, folder: Path) -> tuple[Path | None, str]:
-    """Return the folder of the copy, or else why there is none."""
+    """Back up the current data; return (folder, "") on success, or (None, reason) on failure."""
     try:
         saved, _ = write_backup_folder(current, folder, "-before-restore")
     except Exception as error:
@@ -146,7 +146,7 @@ def _try_saving(current: Stores, folder: Path) -> tuple[Path | None, str]:
 
 
 def _find_damage(url: str) -> str:
-    """Return the error with which a corrupt page is read; empty if none is found."""
+    """Read every database page, and return the error message of a corrupt one, or ""."""
     try:
         with Database.connect(url) as database:
             check_pages_readable(database.engine)

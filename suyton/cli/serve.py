@@ -204,7 +204,7 @@ async def _serve_until_stopped(
 
 
 async def _void_keyless_ballots(container: Container, options: ServeOptions) -> None:
-    """Do what `suyton repair` does if a ballot has lost its key, as in a restored folder. The reconciler does the rest.
+    """Void the ballots that have lost their key, as after a restore, by running the steps of `suyton repair`.
 
     It is repeated, because a process that has just started may be too busy to answer in time.
     """

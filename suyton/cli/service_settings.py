@@ -21,7 +21,7 @@ SHARED_SETTINGS = (
 
 @contextmanager
 def share_embedded_settings(home: Path, settings: Settings) -> Iterator[None]:
-    """Keep the running embedded service's settings in its folder, since its ports change with each start."""
+    """Write the embedded service's settings to its folder while it runs, so that other commands find its ports."""
     values = {to_env_var_name(name): getattr(settings, name) or "" for name in SHARED_SETTINGS}
     (home / SETTINGS_FILE).write_text(json.dumps(values, default=lambda path: str(path.absolute())), "utf-8")
     try:
@@ -66,7 +66,7 @@ def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str
 
 
 def _read_embedded_settings(home: Path) -> dict[str, str]:
-    """Return nothing unless the service runs: after a crash, another service may have taken its Temporal's port."""
+    """Read the embedded service's saved settings; empty unless it runs, since its old ports may be in other use."""
     if not (home / SETTINGS_FILE).exists():
         return {}
     try:

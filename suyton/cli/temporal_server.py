@@ -29,7 +29,7 @@ class TemporalServer:
     """Starts, watches and stops the dev server. A killed one is started again on the same state."""
 
     def __init__(self, database: Path, log: Path, *, has_long_ids: bool = False) -> None:
-        """Limit ids as in production, unless cases of an earlier release have longer ones and must go on."""
+        """Reserve the ports. Ids are limited as in production, unless ``has_long_ids`` (from an earlier release)."""
         self._max_id_length = DEFAULT_MAX_ID_LENGTH if has_long_ids else MAX_TEMPORAL_ID_BYTES
         self._database = database.resolve()
         self._pid_file = database.with_suffix(".pid")

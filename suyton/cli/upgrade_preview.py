@@ -118,7 +118,7 @@ def _find_same_pack(packs: RulePacks, edition_id: str) -> Rulebook | None:
 
 
 def _describe_facts(stored: StoredRuleUse, packs: RulePacks, by_province: Mapping[str, RulePacks]) -> Iterator[str]:
-    """Describe the attested facts that an archived edition asked for by name, and today's editions do not."""
+    """Yield a line for each attestation on record that the current rules no longer count, or count under a new name."""
     asked_before = map_counted_attestations(stored.rulebooks.values())
     counted = map_counted_attestations(one for some in (packs, *by_province.values()) for one in some.packs())
     for name, count in sorted(stored.attestations.items()):

@@ -21,7 +21,7 @@ FORM = "multipart/form-data"
 
 
 class Suyton(ServiceConnection, OperationGroups):
-    """The service, as whoever holds the token::
+    """A client of the API that acts as the owner of the token::
 
         with Suyton("https://thidua.example.vn", token) as suyton:
             for task in suyton.work.tasks():

@@ -1,4 +1,4 @@
-"""Proves the conditions of an award on a demo unit's record. All of this is invented."""
+"""Adds invented facts to a demo unit's record, so that it meets the conditions of an award."""
 
 from suyton.client import Json
 from suyton.demo.player import StoryPlayer

@@ -1,4 +1,4 @@
-"""The blocs of the front page's tour. Each tour founds its own, so it never uses up the year of another bloc."""
+"""The blocs of the front page's tour. Each tour creates a new bloc, so it never uses another bloc's yearly round."""
 
 from dataclasses import dataclass, replace
 
@@ -27,7 +27,7 @@ class TourBloc:
         return {f"ban-du-an-{one}": f"Ban Quản lý dự án số {one}" for one in numbers}
 
     def describe(self, province: ProvinceFile, year: int) -> ProvinceFile:
-        """Return the province with only this bloc and its units. Their officers join the province's own."""
+        """Return the province file with only this bloc and its units, and with their officers added."""
         province_id, unit_ids = province.province.id, tuple(self.names_by_unit_id)
         usual = next(one for each in province.officers for one in each.appointments if one.role is Role.UNIT_OFFICER)
         officers = (

@@ -24,7 +24,7 @@ from suyton.domain.undo_links import LinkedAct
 
 
 class ExceptionSource(StrEnum):
-    """What shows an exception: an audit entry, or one of three things in the state of a case."""
+    """Where an audit exception is found: in an audit entry, a late dossier, a missed deadline or an allowance."""
 
     AUDIT_ENTRY = "audit_entry"
     LATE_DOSSIER = "late_dossier"
@@ -46,7 +46,7 @@ def list_tags_of_kind(kind: ExceptionKind) -> tuple[str, ...]:
 
 @dataclass(frozen=True)
 class ExceptionRule:
-    """How the exceptions of one kind are shown, and found besides the acts that declare it."""
+    """The audit facts that mark an entry as an exception of one kind, and those that are shown for it."""
 
     facts: tuple[str, ...] = ()
     """Every audit entry that has one of these facts is one, whatever its act."""

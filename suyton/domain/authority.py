@@ -66,7 +66,7 @@ class Appointment:
 
     @property
     def is_own(self) -> bool:
-        """Whether it is held neither as a substitute nor through a parent unit."""
+        """Whether the account holds the role directly, not as a substitute or through a parent unit."""
         return not (self.in_place_of or self.inherited_from)
 
     def is_live(self, at: datetime) -> bool:
@@ -94,7 +94,7 @@ class Actor:
         return self.held(role, scope_id, at) is not None
 
     def held(self, role: Role, scope_id: str, at: datetime) -> Appointment | None:
-        """Find the appointment that gives the role, preferring their own to a stand-in's, and both to a parent's."""
+        """Find the live appointment for this role and scope, preferring own, then substitute, then inherited ones."""
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: (one.inherited_from != "", one.in_place_of != ""), default=None)
 
@@ -113,7 +113,7 @@ class Actor:
         return replace(self, appointments=tuple(held for held in self.appointments if held.is_own))
 
     def among_units(self, unit_ids: Iterable[str], at: datetime) -> "Actor":
-        """Return the actor as they may act where these units compete: an officer of one inherits no say for another."""
+        """Return the actor without roles inherited as a parent unit, if they are an officer of one of these units."""
         direct = self.without_inherited_roles()
         return self if set(direct.scopes(Role.UNIT_OFFICER, at)).isdisjoint(unit_ids) else direct
 
@@ -151,7 +151,7 @@ class Author:
 
     @property
     def people(self) -> frozenset[str]:
-        """The accounts whose act it is. A substitute's act is also the absent person's, who may have chosen them."""
+        """The ids of the acting account and of the absent person for whom it substituted; both count as authors."""
         return frozenset(filter(None, (self.account_id, self.in_place_of)))
 
     def is_independent_of(self, other: "Author") -> bool:

@@ -110,11 +110,23 @@ def test_temporal_knows_each_released_activity_workflow_signal_and_query_by_its_
 def test_a_database_keeps_the_released_names_of_its_parts(sqlite_database):
     assert sqlite_database.register.nominations_named == sqlite_database.cases.load_nominations
     renamed = {
-        **{"registered": "progress", "records": "case_queries", "centres": "province_settings", "letters": "emails"},
-        **{"personal": "user_data", "watching": "changes", "handed_in": "uploads", "order": "audit_order"},
-        **{"log": "transparency_log", "box": "ballot_box", "laid_drafts": "unsigned_drafts", "marks": "audit_marks"},
-        **{"read_papers": "read_drafts", "untold": "portal_backlog", "outside_moment": "bypass_snapshot"},
-        **{"copies": "duplicate_dossiers", "outbox": "turnout_outbox"},
+        "registered": "progress",
+        "records": "case_queries",
+        "centres": "province_settings",
+        "letters": "emails",
+        "personal": "user_data",
+        "watching": "changes",
+        "handed_in": "uploads",
+        "order": "audit_order",
+        "log": "transparency_log",
+        "box": "ballot_box",
+        "laid_drafts": "unsigned_drafts",
+        "marks": "audit_marks",
+        "read_papers": "read_drafts",
+        "untold": "portal_backlog",
+        "outside_moment": "bypass_snapshot",
+        "copies": "duplicate_dossiers",
+        "outbox": "turnout_outbox",
     }
     for released, current in renamed.items():
         assert getattr(sqlite_database, released) == getattr(sqlite_database, current), released

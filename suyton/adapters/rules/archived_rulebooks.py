@@ -83,7 +83,7 @@ class ArchivedRulebooks:
         return replace(rulebook.with_dated_rules_of(newest), chosen_because=nomination.pack_reason)
 
     def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
-        """Return that day's national rules with the province's own rules that the case has.
+        """Return a rulebook of the national rules in force on ``received_on`` and the case's provincial rules.
 
         The day of the proposal, and any day of the case's pack, give exactly the case's rulebook.
         """

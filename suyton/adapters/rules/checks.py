@@ -128,7 +128,7 @@ NAMED_BY_PROVINCE = ("commemorative_medal",)
 
 
 def _check_province_may_decide(pack: Pack, award: AwardName) -> None:
-    """Check that a province names only its medal, retires only its own awards, and decides those itself."""
+    """Check that a province renames only its medal, retires only its own awards, and sends none of those upward."""
     base = f"award.{award.id}"
     for key in ("given_name", "given_name_en"):
         if (found := pack.provisions.get(f"{base}.{key}")) and award.id not in NAMED_BY_PROVINCE:

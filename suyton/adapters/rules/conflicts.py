@@ -88,7 +88,7 @@ def _check_last_day(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff)
 
 
 def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
-    """Return whether the year cannot be judged by that day. A province's own award outside the blocs may have any day."""
+    """Return whether a deadline is too early to assess the year. Own awards that skip the blocs are exempt."""
     if path == LAST_YEAR_UNTIL:
         return not last_day.years_later and (last_day.month, last_day.day) != (12, 31)
     awards = rulebook.only([extract_award_id(path)]).awards
@@ -97,7 +97,7 @@ def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
 
 
 def _must_lead(award: AwardRule) -> bool:
-    """Return whether appraisal would refuse every winner of a bloc's ballot who does not lead the bloc."""
+    """Return whether the award begins in a bloc and always requires the bloc's top score."""
     grounds = [one.conditions for one in award.grounds if CommendationKind.MERIT in one.kinds] or [()]
     return award.begins_in_bloc and all(
         any(one.measure is Measure.LEADS_BLOC for one in (*award.requirements, *conditions)) for conditions in grounds
@@ -122,7 +122,7 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
 
 
 def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
-    """Return whether no case can use a place of the allowance without also getting one of ``cap``."""
+    """Return whether every case that counts against ``allowance`` is also limited by ``cap``."""
     refuses, steps = cap.if_exceeded is IfExceeded.REFUSE, list(Milestone)
     # Many may be proposed for few awards, so a lower number at a later step is no conflict.
     refuses_first = refuses and steps.index(cap.milestone) <= steps.index(allowance.milestone)
@@ -176,7 +176,7 @@ def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iter
 
 
 def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
-    """Report missing content, and values that no fact can have."""
+    """Yield a conflict if a condition lacks its accepted values, or names a value that no fact can have."""
     awards, ratings = [one.id for one in rulebook.awards], [one.value for one in RatingLevel]
     known = {
         Measure.RATING: ratings,

@@ -53,7 +53,7 @@ def _map_former_paths(pack: Pack) -> dict[str, str]:
 
 
 def resolve_former_names(pack: Pack, overrides: Provisions) -> Provisions:
-    """Move overrides of renamed conditions to today's paths. An override of the same fact keeps its former names."""
+    """Move overrides of renamed conditions to their current paths, keeping former names if they test the same fact."""
     moved = {old: new for old, new in _map_former_paths(pack).items() if new not in overrides}
     resolved = {moved.get(path, path): found for path, found in overrides.items()}
     for path, found in resolved.items():

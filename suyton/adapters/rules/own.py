@@ -177,7 +177,7 @@ def get_settable_rule(rule: str) -> SettableRule:
 
 
 def list_valid_routes(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
-    """List the valid routes to an award's decider. Only yearly merit may pass a bloc."""
+    """List the valid routes to an award's decider. Only the route for yearly merit may begin in a bloc."""
     if LAST_STATION_BY_AUTHORITY[decided_by] is Station.UNIT_DECISION:
         return ((Station.UNIT_DECISION,),)
     begins = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)

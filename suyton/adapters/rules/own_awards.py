@@ -129,7 +129,7 @@ def _build_routes(award: OwnAward) -> dict[str, list[str]]:
 
 
 def _set_citation(provision: Provision, citation: Citation) -> Provision:
-    """Use the citation that a named user vouches for, where a file would have to quote the text."""
+    """Return the provision with a citation that a user entered; unlike in a rule file, it needs no quoted text."""
     value = provision.value
     if isinstance(value, Route | Prize | Condition):
         value = replace(value, citation=citation)

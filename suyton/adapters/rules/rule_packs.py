@@ -92,7 +92,7 @@ class RulePacks:
         return RulePacks(packs, self.calendar.apply_day_overrides(own.days), self._state, rejected_rules)
 
     def gives_own_rules_of(self, own: OwnRules, edition_id: str) -> bool:
-        """Return whether ``own`` is what the province had set in that edition. Only that edition's pack is built."""
+        """Return whether applying the province's rules ``own`` to that edition's pack reproduces the edition."""
         paper_kinds = list_known_paper_kinds(self._packs) if own.awards else ()
         for pack, national_pack in zip(self._packs, self._state, strict=True):
             if pack.id == extract_pack_name(edition_id):

@@ -109,7 +109,7 @@ class WorkbookBuilder:
 
 
 def _drop_covered_cells(sheet: _Sheet) -> None:
-    """Drop what a file still stores under the first cell of a merged range, and then the ranges that are empty."""
+    """Drop all cells of each merged range except its top-left one, then drop the empty ranges."""
     numbers = sorted(sheet.rows)
     for top, left, bottom, right in sheet.merged:
         for number in numbers[bisect_left(numbers, top) : bisect_right(numbers, bottom)]:

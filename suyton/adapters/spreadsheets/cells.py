@@ -21,7 +21,7 @@ class FileUnusable(Exception):
 
 
 class DateStyle(StrEnum):
-    """How a sheet shows a date that it stores as such. The cell's text has the day first in every case."""
+    """How a sheet displays a cell that is stored as a date. `Cell.text` always has the day first."""
 
     NO_DATE = ""
     PLAIN = "plain"

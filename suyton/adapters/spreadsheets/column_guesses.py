@@ -1,4 +1,4 @@
-"""Guesses what each column holds from its cells, where its heading does not tell."""
+"""Guesses each column's field from its cells, where its heading is not enough."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -87,14 +87,14 @@ def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[
 
 
 def _is_date_column(header: Header, column: int, headings: Sequence[Heading], cells: Sequence[str]) -> bool:
-    """Return whether a column has years or dates because its own heading asks for them, and not as ticks."""
+    """Return whether a column contains years or dates as values of the field in its heading, not as tick marks."""
     own = (heading for heading in headings if heading.id == header.fields.get(column))
     is_own = any(rank[1] == 0 for heading in own for rank in rank_heading(heading, header.texts.get(column, ())))
     return is_own and any(map(is_date_or_year, cells))
 
 
 def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
-    """Yield those columns of one field that list what was received in earlier years."""
+    """Yield those of a field's columns whose headings refer to earlier years, not to the current proposal."""
     words = {column: normalize_heading_text(" ".join(header.texts.get(column, ()))) for column in columns}
     years = {column: max(re.findall(r"\b20\d\d\b", words[column]), default="") for column in columns}
     proposed = {column for column in columns if find_all("đề nghị", words[column])}
@@ -107,7 +107,7 @@ def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterat
 def _move_name_to_people_column(
     fields: dict[int, str], headings: Sequence[Heading], header: Header, samples: Mapping[int, Sequence[str]]
 ) -> None:
-    """Move the name from a column such as “Đơn vị” to a column of people, whatever its heading."""
+    """Reassign the name field from a column such as “Đơn vị” to an unassigned column whose cells are people's names."""
     name = get_name_heading(headings)
     outranks, named = name.clues.outranks_fallbacks, [column for column in fields if fields[column] == name.id]
     if not outranks or len(named) != 1 or named[0] not in samples:

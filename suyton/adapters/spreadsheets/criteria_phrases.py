@@ -15,7 +15,7 @@ _POINTS = re.compile(
 
 
 def read_signed_points(text: str) -> tuple[Decimal, str] | None:
-    """Read “30”, “Tối đa 30 điểm”, “+20” or “Trừ 2” as points, and the kind that their sign gives, or ""."""
+    """Parse “30”, “Tối đa 30 điểm”, “+20” or “Trừ 2” into points and a kind (bonus, deduction or ""); else None."""
     found = _POINTS.fullmatch(fold_for_search(text))
     if not found or (points := parse_points(found["number"])) is None:
         return None
@@ -38,7 +38,7 @@ _BEFORE_KIND = r"((phan|muc|nhom|cac|nhung|noi dung|tieu chi|truong hop|duoc|bi|
 
 
 def list_announced_kinds(name: str, *, is_part: bool) -> list[str]:
-    """List the kinds that a name such as “Các trường hợp bị trừ điểm” announces.
+    """List the criterion kinds, such as deduction, that a name like “Các trường hợp bị trừ điểm” states.
 
     A criterion must begin with the kind or have only that in brackets, since the rest may say how it is scored.
     """

@@ -20,7 +20,7 @@ from suyton.domain.text.written_dates import (
 
 
 def decide_shown_order(cells: Iterable[Cell]) -> DayOrder | None:
-    """Decide the order by the dates that were typed, or that the sheet shows with the month first."""
+    """Infer whether day or month comes first, from the dates typed as text or displayed with the month first."""
     return decide_day_order(
         swap_day_and_month(cell.text) if cell.date_style else cell.text.strip()
         for cell in cells
@@ -41,7 +41,7 @@ class DateColumn:
         self.question = self._build_question(heading, (stored or doubtful)[0], answers) if is_open else None
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
-        """Map each style whose dates may be swapped to whether their author saw the month first."""
+        """Map each date style whose order is ambiguous to whether the author saw its stored day and month swapped."""
         styles = {DateStyle.NO_DATE: False}
         if self._order is not DayOrder.MONTH_FIRST:
             styles[DateStyle.MONTH_FIRST] = True
@@ -66,7 +66,7 @@ class DateColumn:
         return swap_day_and_month(text) if self._is_swapped[cell.date_style] else text
 
     def read(self, cell: Cell, text: str) -> str:
-        """Return a cell's normalized text with the day first, or with a note of its order for `read_day`."""
+        """Return a cell's text with the day first, or with a suffix that gives `read_day` the day order."""
         if not self.depends_on_order(cell):
             return text
         if not self.question:

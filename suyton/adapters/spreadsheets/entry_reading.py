@@ -83,7 +83,7 @@ def parse_worksheets(
 def _build_date_columns(
     tables: Sequence[Table], columns: Iterable[Column], mapping: SpreadsheetMapping
 ) -> list[dict[int, DateColumn]]:
-    """Build each table's columns of dates. One whose own dates do not tell their order follows the others."""
+    """Build a `DateColumn` for each date column of each table; an ambiguous one uses the day order of the others."""
     fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
 
     def collect_cells(table: Table) -> dict[int, list[Cell]]:
@@ -201,7 +201,7 @@ class _TableReader:
             entry.unused = unused
 
     def _find_doubtful_remark(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> str:
-        """Return a remark that puts a row in doubt, unless the row was ticked in or its parts ask about that remark."""
+        """Return a remark such as “Không đạt” from the row's unmapped cells, unless it is already handled."""
         table = self._table
         unread = ((table.header.texts.get(c, ()), text) for c, text in cells.items() if c not in table.columns)
         remark = "" if row.reason else find_doubtful_remark(unread)
@@ -257,7 +257,7 @@ class _TableReader:
         )
 
     def _inherit(self, row: SheetRow, texts: dict[str, str]) -> dict[str, str]:
-        """Add what titles and group rows say, unless the row has, or needs to have, a text of its own."""
+        """Fill in values from titles and group rows, except where the field's own column is filled or required."""
         for name, text in row.inherited.items():
             if name not in self._mapped or not (texts[name] or self._columns[name].is_needed):
                 texts[name] = text
@@ -316,7 +316,7 @@ class _EntryBuilder:
         return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
 
     def _resolve_value_or_question(self, field_id: str, text: str, is_guessed: bool) -> str | Question:
-        """Return the value that a text stands for, or else a question. ``is_guessed`` doubts the text itself."""
+        """Return the value that a text means, or a question if the text is unclear, missing or ``is_guessed``."""
         column = self._columns[field_id]
         text = " ".join(text.split()) if column.choices or column.parse or is_guessed else text
         guess = ""
@@ -384,7 +384,7 @@ class _EntryBuilder:
     def _apply_typed_name(
         self, texts: dict[str, str], typed: str, honorific: str, beside: str
     ) -> tuple[dict[str, str], set[str]]:
-        """Refine the texts with a typed name in place of the cell's. A post or workplace may be typed after it."""
+        """Return the adjusted texts and guessed fields, using the name (and any post) that the user typed."""
 
         def refine(cell: str) -> tuple[dict[str, str], set[str]]:
             return self._apply_cross_field_rules(texts | {self._name: cell})
@@ -433,7 +433,7 @@ class _EntryBuilder:
         guessed: Collection[str],
         empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
-        """Build the entries for the refined ``texts``; there are none if the user leaves out a value that they need."""
+        """Yield the entries for the adjusted ``texts``; none if the user chose to ignore a required value."""
         found = {name: self._look_up(name, text, bool(text) and name in guessed) for name, text in texts.items()}
         questions = [one for one in found.values() if isinstance(one, Question)]
         dropping = [one for one in questions if one.value == IGNORED and self._columns[one.field].is_needed]
@@ -465,7 +465,7 @@ class _EntryBuilder:
 
 
 def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str, str]]:
-    """List what a cell has for each typed name: “Ông” or “Bà”, and the post and workplace after it or after the last."""
+    """For each name, return its honorific (“Ông”, “Bà”) in the cell and the post after it, or after the last name."""
     bare = (re.escape(split_at_first_separator(strip_honorific(name))[0]) for name in names)
     found = [re.search(rf"(?i)\b((?:ông|bà) )?{name}(?!\w)", cell) for name in bare]
     located = [one for one in found if one]

@@ -67,7 +67,7 @@ def decode_legacy_font(text: str, font: str) -> str:
 
 
 def guess_legacy_font(text: str) -> str:
-    """Return the legacy font in which more of the text is Vietnamese than as it stands, or ""."""
+    """Return the legacy font whose decoding gives the most Vietnamese syllables, or "" if none improves the text."""
     if text.isascii() or _UNICODE_ONLY.search(text):
         return ""
     if all(word.isascii() or _is_vietnamese_syllable(word) for word in _WORD.findall(text)):

@@ -85,13 +85,13 @@ class OpenGroups:
         self.labels: Labels = ()
 
     def start_next_table(self) -> None:
-        """Go on to the next table of a Word file. What was said so far holds until a title says otherwise."""
+        """Start the next table of a Word file. Values from earlier titles apply until a new title replaces them."""
         self._earlier_titles, self._titles = self._earlier_titles | self._titles, {}
         self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
         self._note = ()
 
     def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
-        """Add what the sheet's name or a row above the headings says."""
+        """Add the field values given by the sheet's name or by a title row above the headings."""
         if begins_table and self._main_fields & values.keys() & self.values.keys():
             self._earlier_titles = {
                 name: text for name, text in self._earlier_titles.items() if name in self._main_fields
@@ -109,7 +109,7 @@ class OpenGroups:
         self._collect_values()
 
     def enter_row_group(self, group: Group) -> None:
-        """Open a group, and end the earlier one of its kind with all that lies within that."""
+        """Open a group, closing the previous group of the same kind and the groups nested in it."""
         ended = next((at for at, other in enumerate(self._groups) if self._are_alike(group, other)), len(self._groups))
         self._groups[ended:] = [group]
         self._earlier_group_count = min(self._earlier_group_count, ended)

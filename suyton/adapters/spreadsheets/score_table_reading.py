@@ -142,7 +142,7 @@ class _Line:
     is_bulleted: bool
 
     def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
-        """Return the criterion with its kind. Points whose sign contradicts a stated kind keep that sign."""
+        """Convert the row to a criterion. If the points' sign contradicts the stated kind, keep both as typed."""
         stated = self.typed.kind if "kind" in self.filled else ""
         if stated and self.signed_kind and list_announced_kinds(stated, is_part=True) != [self.signed_kind]:
             sign = "-" if self.signed_kind == CriterionKind.DEDUCTION else ""
@@ -204,7 +204,7 @@ def _is_criterion_row(row: SheetRow) -> bool:
 
 
 def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
-    """Yield a whole table that is not read, or else its rows and columns that are not."""
+    """Yield one item for a table that is skipped entirely, or else one for each skipped row and column."""
     if not (table.should_be_imported and _has_needed_columns(table)):
         yield _build_skipped_row(table.rows[0], table.reason or "sheet")
         return

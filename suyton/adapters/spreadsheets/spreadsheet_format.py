@@ -1,4 +1,4 @@
-"""The columns of a kind of spreadsheet, and what reading it gives: entries and questions."""
+"""Describes a kind of spreadsheet by its columns, and the results of parsing one: entries and questions."""
 
 import dataclasses
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -88,7 +88,7 @@ class Column:
 
     @cached_property
     def _codes_without_accents(self) -> dict[str, str]:
-        """The codes by such a label without its accents; "" where two choices then look alike."""
+        """The codes by normalized label without accents; "" where two choices would have the same label."""
         codes: dict[str, str] = {}
         for label, code in self._codes.items():
             plain = fold_for_search(label)
@@ -138,7 +138,7 @@ class RowSplitter(Protocol):
     """The fields that the parts have. All others are the same for the whole row."""
 
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
-        """Divide a row, given the texts of its visible cells. Without any part, set its reason for being skipped."""
+        """Split a row into parts, given its visible cells' texts. If there are none, set why the row is skipped."""
 
 
 @dataclass(frozen=True)
@@ -200,7 +200,7 @@ class Question:
 
     @classmethod
     def about_layout(cls, field_id: str, text: str, answer: str, guess: str = "", **facts: str) -> Self:
-        """Build one of the `LAYOUT_QUESTIONS`. An answer that it does not offer leaves it open."""
+        """Build one of the `LAYOUT_QUESTIONS`; it stays unanswered if ``answer`` is not one of its options."""
         return cls(field_id, text, guess, answer if answer in LAYOUT_QUESTIONS[field_id] else "", facts=facts)
 
     @property

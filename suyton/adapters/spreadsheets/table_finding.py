@@ -372,7 +372,7 @@ class _TableFinder:
             yield SheetRow(number, cells, reason, self._groups.values, labels=self._groups.labels)
 
     def _list_merged_values(self, columns: Mapping[int, str]) -> dict[int, Row]:
-        """List the cells that reach into further columns of a repeated field, as one award over three years does."""
+        """Map row numbers to copies of cells merged across a repeated field's columns (one award, 3 years)."""
         repeated = {one.id for one in self._headings if one.clues.split or one.clues.repeats}
         rows: dict[int, Row] = {}
         for top, left, bottom, right in self._page.merged:
@@ -426,7 +426,7 @@ def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
 
 
 def _end_table_at_chosen_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:
-    """Skip the rows below the chosen last row, and take the notes by which it extends the table."""
+    """Skip the rows below the user's chosen last row, and import the rows up to it that were taken for footnotes."""
     for row in rows:
         if row.number > chosen and not row.reason:
             row.reason = "below"

@@ -1,4 +1,4 @@
-"""Finds the words of a cell that reading its row has not used, so that the preview can name them."""
+"""Finds the words of a cell that the parser did not use, so that the import preview can show them."""
 
 import re
 from collections.abc import Collection
@@ -36,7 +36,7 @@ def find_unused_words(column: Column, text: str, used: Collection[str], *, is_na
 
 @lru_cache(CACHED_TEXTS)
 def _split_into_chunks(text: str, is_name: bool) -> list[tuple[str, frozenset[str]]]:
-    """Split a cell at its spaces. Bullets are left out, and a name's titles, which its own question shows."""
+    """Split a cell at spaces into (chunk, its words), without bullets or the titles before a person's name."""
     text = "\n".join(map(trim_name, text.splitlines()))
     if is_name:
         person = split_person_cell(text)

@@ -47,7 +47,7 @@ class WorkerStatus:
     waits_for_migration: bool = False
 
     def find_problem(self, own_key_ids: Sequence[str], keys_in_use: Collection[str] = ()) -> WorkerProblem | None:
-        """Tell why this worker cannot work with a process of this version that has ``own_key_ids``."""
+        """Return why this worker is incompatible with our process (schema, payload keys or version), or None."""
         if self.waits_for_migration:
             return "worker_schema"
         if self.key_ids is not None:
@@ -89,7 +89,7 @@ async def list_worker_statuses(client: Client, *, within: timedelta = RPC_LIMIT)
 
 
 async def announce_waiting_for_migration(client: Client) -> None:
-    """Poll the queue of waiting workers once, which takes a few seconds."""
+    """Poll the migration queue once, so that Temporal lists this worker as waiting. Takes a few seconds."""
     request = PollWorkflowTaskQueueRequest(
         namespace=client.namespace, task_queue=TaskQueue(name=MIGRATION_QUEUE), identity=build_worker_identity(client)
     )
@@ -97,7 +97,7 @@ async def announce_waiting_for_migration(client: Client) -> None:
 
 
 async def sample_keys_in_use(client: Client, started_before: datetime, *, within: timedelta = RPC_LIMIT) -> set[str]:
-    """Return the ids of the keys that encrypt the newest open workflows, as far as Temporal answers.
+    """Return the ids of the keys that encrypt the newest open workflows; incomplete if Temporal does not answer.
 
     This reveals a wrong key file even if all processes share it.
     """

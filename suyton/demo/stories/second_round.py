@@ -94,7 +94,7 @@ def _start_culture_bloc_round(player: StoryPlayer) -> None:
 
 
 def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
-    """Leave three sittings: one over with a decision to sign and one to issue, one voting, one to open today."""
+    """Set up three sittings: one closed, with decisions to sign and to issue; one voting; one to open today."""
     seats = tuple(seat.account_id for seat in province.council.seats)
     flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
     inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)

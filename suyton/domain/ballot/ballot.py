@@ -66,7 +66,7 @@ def is_voter_recused(candidate: Candidate, rule: BallotRule, voter: Voter) -> bo
 
 @dataclass(frozen=True)
 class Ballot:
-    """One vote of one electorate over one slate.
+    """A vote by the members of a bloc or council on a list of nominations.
 
     ``owner`` is the workflow's subject (``round:...`` or ``sitting:...``). ``electorate`` is N:
     it may exceed the roll, when absent council members answer in writing instead.
@@ -164,7 +164,7 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
 
 
 def list_absorbed_voters(has_voted: Mapping[str, bool], successors: Mapping[str, str]) -> set[str]:
-    """List the units on a roll that lose their vote, since merged units have one between them.
+    """List the units on a roll that lose their vote, since units that have merged share a single vote.
 
     That is the vote that is cast already, or else the successor's own. ``successors`` is by merged unit.
     """
@@ -344,7 +344,7 @@ def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Cho
 def _apply_quota(
     lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tie_result: LineResult
 ) -> list[TallyLine]:
-    """Carry the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
+    """Pass the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
     places = {name: place for place, equals in enumerate(ranking) for name in equals}
 
     def ranking_sort_key(line: TallyLine) -> tuple[int, int]:

@@ -19,7 +19,7 @@ class BoxStatus:
 
 @dataclass(frozen=True)
 class OwnerState:
-    """What the workflow of a round or sitting knew when it decided to act on a ballot box."""
+    """The revision and departed voters of a round or sitting, as its workflow saw them when it used the ballot box."""
 
     chain: str
     revision: int

@@ -105,13 +105,13 @@ class PaperCount:
         return replace(self, entered_in_place_of=author.in_place_of, entered_by_checker=is_checker)
 
     def choose_checker(self, scopes: Scopes) -> Role:
-        """Choose the role that is notified and asked to confirm. Anybody else who may enter a count can do so too."""
+        """Choose the role that is asked to confirm the count. Other roles that may enter a count can confirm it too."""
         if self.entered_as is not Role.STANDING_OFFICER:
             return Role.STANDING_OFFICER
         return Role.BLOC_LEADER if Role.BLOC_LEADER in scopes else Role.COUNCIL_SECRETARY
 
     def list_checkers(self, scopes: Scopes) -> tuple[Role, ...]:
-        """List the roles that get the task to confirm: all that may, if the usual one might have no second person."""
+        """List the roles with a task to confirm the count: the usual one, or all if its holder may have entered it."""
         if not self.entered_by_checker:
             return (self.choose_checker(scopes),)
         others = (Role.BLOC_LEADER, Role.BLOC_DEPUTY) if Role.BLOC_LEADER in scopes else (Role.COUNCIL_SECRETARY,)
@@ -134,12 +134,12 @@ def list_confirmed_counts(counts: PaperCounts) -> PaperCounts:
 
 
 def find_paper_count(counts: PaperCounts, ballot_id: str) -> PaperCount | None:
-    """Return the confirmed count behind a ballot id, or None if that vote was held here."""
+    """Return the confirmed paper count with this ballot id, or None if there is none, as for an online vote."""
     return next((one for one in list_confirmed_counts(counts) if one.ballot_id == ballot_id), None)
 
 
 def build_paper_count_facts(counts: PaperCounts, ballot_id: str) -> dict[str, str]:
-    """Return the audit fact that marks a result from paper; nothing for a vote that was held here."""
+    """Return the audit fact that marks a result as counted on paper; empty for an online vote."""
     count = find_paper_count(counts, ballot_id)
     return {PAPER_COUNT_FACT: count.held_at.isoformat()} if count else {}
 
@@ -167,7 +167,7 @@ def choose_minutes_scan(counts: PaperCounts, scan: DocumentReference | None) -> 
 
 
 def check_time_of_vote(held_at: datetime, earliest: datetime | None, now: datetime, cause: str = "") -> None:
-    """Raise DayAhead or DayTooEarly; ``cause`` says what happened at ``earliest``. Minutes give only a rough hour."""
+    """Raise DayAhead if the vote is in the future, or DayTooEarly if its day is before that of ``earliest``."""
     day = to_local_date(held_at)
     if held_at > now:
         raise errors.DayAhead(day=f"{held_at.astimezone(HANOI):%H:%M %d/%m/%Y}")
@@ -214,7 +214,7 @@ def check_only_candidates_listed(ballot: Ballot, count: PaperCount) -> None:
 
 
 def check_paper_count(ballot: Ballot, count: PaperCount, *, is_item_by_item: bool = False) -> None:
-    """Raise unless valid papers of this ballot's voters, enough for its quorum, can give these figures.
+    """Raise unless the entered figures could result from valid ballot papers of this roll, and reach the quorum.
 
     Where members vote item by item, the turnout may differ between items, and each needs the quorum.
     """

@@ -235,6 +235,7 @@ class RecountedLine:
 
     @property
     def holds(self) -> bool:
+        """Whether the recount equals the published result."""
         return self.published == self.counted
 
 
@@ -408,7 +409,7 @@ class Leak(StrEnum):
 
 @dataclass(frozen=True)
 class Revealing:
-    """How much secrecy a ballot can offer, as stated before it begins.
+    """An assessment, made before voting, of how far a ballot's result can reveal individual votes.
 
     ``hidden`` is the maximum number of anonymous papers; written opinions are open, so they do not
     count. ``least`` is the smallest number for which the rule pack promises secrecy, or None if it

@@ -29,7 +29,7 @@ Appointments = Mapping[str, Collection[Appointment]]
 
 
 def verify_second_persons(entries: Iterable[Entry]) -> Iterator[Violation]:
-    """Check, on entries in their order, that no substitute made two people of one. Other checks compare accounts."""
+    """Check, on entries in log order, that nobody did both steps of a two-person rule by means of a substitute."""
     latest: dict[tuple[str, str], Author] = {}
     for entry in entries:
         latest[entry.chain, entry.tag] = second = entry.author
@@ -72,7 +72,7 @@ class OfficerAct:
 
 @dataclass(frozen=True)
 class ParentAct:
-    """An act whose author held no role of their own at its unit."""
+    """An act for a unit by an officer of another unit, normally its parent."""
 
     act: OfficerAct
     author: Actor
@@ -80,7 +80,7 @@ class ParentAct:
 
     @property
     def parent_id(self) -> str:
-        """The parent unit through which the author held the role; if they did not hold it, their own first unit."""
+        """The id of the parent unit through which the author had the role, or else of the author's own first unit."""
         held = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
         return held.inherited_from if held else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
 
@@ -118,7 +118,7 @@ class UnitTimeline:
 def verify_no_role_gained(
     units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments
 ) -> Iterator[Violation]:
-    """Check that nobody placed a unit under one of their own, or merged it into one."""
+    """Check that no account gained a role by setting a unit's parent or recording its merger."""
     timeline = UnitTimeline(units, changes)
     for change in sorted(changes, key=lambda one: one.id):
         before = timeline.advance_to(change.id)
@@ -134,7 +134,7 @@ def verify_no_role_gained(
 def list_parent_acts(
     units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments, acts: Iterable[OfficerAct]
 ) -> Iterator[ParentAct]:
-    """Yield those of the acts, given in their order, that an officer of another unit did."""
+    """Yield the acts that an officer of another unit did for the unit. ``acts`` must be in log order."""
     timeline = UnitTimeline(units, changes)
     for act in acts:
         appointed = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))
@@ -147,7 +147,7 @@ def list_parent_acts(
 
 
 def verify_parent_had_say(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
-    """Check that the unit was under the author's then, and that the author's own unit is not in the case's round."""
+    """Check that the author's unit was above the unit it acted for at the time, and was not in the same round."""
     act, author = found.act, found.author
     did = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
     if not author.holds(Role.UNIT_OFFICER, act.unit_id, act.at):

@@ -16,7 +16,7 @@ from suyton.domain.rules.rulebook import Rulebook
 def verify_initiatives_suffice(
     record: SubjectRecord, passed: Iterable[tuple[Nomination, str, Rulebook]]
 ) -> Iterator[Violation]:
-    """Give one person's initiatives to their cases in turn, each with its proven ground, and report who is left short."""
+    """Allocate a person's initiatives to their passed cases in order, and report each case left with too few."""
     for case, ground_id, rulebook in passed:
         facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
         free = choose_initiatives(facts, ground_id)

@@ -44,7 +44,7 @@ def find_decision_date(case: Nomination) -> date | None:
 
 
 def find_awaited_chain_id(case: Nomination) -> str:
-    """Return the audit chain of the list that must hold a case. One that awaits a fresh ballot reopens its round."""
+    """Return the chain of the round, sitting or decision that the case awaits; "" if it awaits a fresh ballot."""
     return "" if case.stage is NominationStage.AWAITING_FRESH_BALLOT else find_awaited_chain(case)
 
 
@@ -137,7 +137,7 @@ def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
 
 
 def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
-    """Check that the case does not give another name or kind to one of the movements that were entered before it."""
+    """Check that the case does not bypass an existing movement's allowances by using another name or kind for it."""
     is_for_movement, ids = case.kind is CommendationKind.MOVEMENT, {one.id for one in movements}
     for one in movements:
         is_other_kind = is_named_by(one, case.achievement_id) and limits_award(one, case.award_id)
@@ -149,7 +149,7 @@ def verify_movement_identified(case: Nomination, movements: Collection[Movement]
 
 
 def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
-    """Check that a day of receipt from version 1.1.0 left the own rules alone, and needs no other deadline."""
+    """Check that a day of receipt entered in 1.1.0 kept the province's rules, and that the deadline counts from it."""
     entry = receipt.find_last_receipt_entry(entries)
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return
@@ -164,7 +164,7 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
 
 
 def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
-    """Check that the council's vote from paper on which the case rests is not dated before what must precede it."""
+    """Check that the council's paper vote on the case is not dated before the steps that must precede it."""
     result = next((one for one in reversed(entries) if one.tag in _RECOMMENDATION_TAGS), None)
     if result is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
         return

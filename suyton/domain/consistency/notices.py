@@ -30,7 +30,7 @@ def verify_newest_notices(case: Announced, sent: Sequence[Notice], now: datetime
 
 
 def list_corrections(case: Announced, sent: Sequence[Notice], now: datetime) -> Iterator[Notice]:
-    """Yield the notices that would put the false ones right. ``sent`` are the case's notices, oldest first."""
+    """Yield a correction for each notice that has become false. ``sent`` are the case's notices, oldest first."""
     for false, code, facts in _list_false_notices(case, sent, now):
         key = f"{case.chain}:{case.revision}:repair:{false.role}:{false.account_id or false.scope_id}"
         yield replace(false, key=key, code=code, at=now, facts={**false.facts, **facts, "reason": ""})

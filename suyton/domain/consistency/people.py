@@ -49,7 +49,7 @@ def verify_awarded_once(
 
 
 def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violation]:
-    """Check that the audit entry of an award names each kind of doubt that stood against it then."""
+    """Check that an award's audit entry records each kind of warning that applied when it was granted."""
     case, evidence = check.case, check.evidence
     found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.other_cases, award.at)}
     for namesake in evidence.namesakes:
@@ -71,7 +71,7 @@ def build_unasked_renaming_violation(case: Nomination) -> Violation:
 
 
 def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping[str, Hashable]) -> Iterator[Violation]:
-    """Check the titles of one day, oldest first. ``nominees`` has the person and year of each nomination."""
+    """Check that one day's ``titles``, oldest first, pay only the highest prize per (person, year) in ``nominees``."""
     earlier: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for decision in titles:
         for one in decision.standing:

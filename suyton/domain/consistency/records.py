@@ -61,8 +61,9 @@ def _describe_honour_fact(fact: RecordedFact | None) -> str:
 def derive_expected_subject_name(
     subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
 ) -> str:
-    """Return the name that a record should have: that of its last correction, else one that its
-    cases have. ``decisions`` are the cases' grants and the decisions that change them."""
+    """Return the name that a record should have: that of its last correction, else one that its cases have.
+    ``decisions`` are the cases' grants and the decisions that change them.
+    """
     ids = {case.id for case in cases}
     issued = (one for one in decisions if one.stage is DecisionStage.ISSUED)
     named = [
@@ -120,7 +121,7 @@ def verify_nominee_kind_on_record(case: Nomination, kind: SubjectKind) -> Iterat
 def verify_collective_is_not_its_unit(
     case: Nomination, units: UnitHistories, province_name: str
 ) -> Iterator[Violation]:
-    """Check that a collective is not its unit under another wording, or a unit that joined it only in the award's year or later."""
+    """Check that a nominated collective is not its unit itself, or a unit merged into it in or after the award year."""
     merged = (
         one
         for one in units.list_units_merged_into(case.record_unit_id)

@@ -16,7 +16,7 @@ _CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 
 
 def verify_votes_within_electorate(chain: str, tally: Tally | None, members: int) -> Iterator[Violation]:
-    """Check each line against the ``members`` of the latest vote, or those of its own ballot if they were more."""
+    """Check that no candidate has more votes than ``members``, or than its own ballot's electorate if larger."""
     for line in tally.lines if tally else ():
         votes, electorate = line.yes + line.no + line.abstain, max(members, tally.get_electorate(line) if tally else 0)
         if votes > electorate:
@@ -78,7 +78,7 @@ def _had_left(appointments: Collection[Appointment], at: datetime) -> bool:
 def verify_cancellation_notified(
     sitting: Sitting, notices: Collection[SentNotice], now: datetime
 ) -> Iterator[Violation]:
-    """Check that the members of a cancelled sitting were notified, if it is still ahead."""
+    """Check that the members of a cancelled sitting were notified, if its planned time is still in the future."""
     is_notified = any(one.code in _CANCELLATION_NOTICES and one.at >= sitting.stage_since for one in notices)
     if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_notified:
         detail = "its members were not notified that it is cancelled"

@@ -212,7 +212,7 @@ def record_paper_assignment(
 
 
 def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
-    """Return whether an entry extends past a revocation without a newer paper.
+    """Return whether an entered assignment would outlast a revoked one without a paper newer than the revocation.
 
     A paper has a date but no time, so one of the same day does not count as newer. Neither does the
     scan of the revoked paper under another date.

@@ -24,7 +24,7 @@ BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS, *LEFT
 
 
 class UnusualKind(StrEnum):
-    """In the order in which a signer should read them."""
+    """The kinds of irregularity in a recipient's case, in the order in which a signer should read them."""
 
     CONDITIONS_UNMET = "conditions_unmet"
     NAMESAKE = "namesake"
@@ -87,7 +87,7 @@ class RecipientBriefing:
 
 @dataclass(frozen=True)
 class VoteRange:
-    """The weakest and the strongest result in one body, among the recipients on whom it voted."""
+    """The lowest and highest vote result that a decision's recipients got in the blocs, or in the council."""
 
     lowest: VoteResult
     highest: VoteResult
@@ -105,7 +105,7 @@ class Briefing:
 
     @property
     def unusual_counts(self) -> dict[UnusualKind, int]:
-        """The number of recipients for each kind that occurs."""
+        """The number of recipients with each kind of unusual fact; kinds that do not occur are left out."""
         kinds = [{fact.kind for fact in one.unusual} for one in self.recipients]
         return {kind: count for kind in UnusualKind if (count := sum(kind in own for own in kinds))}
 
@@ -183,7 +183,7 @@ def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
 
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
-    """Yield the objections that the audit log has and the case no longer does."""
+    """Yield the objections and negative opinions that are in the audit log but no longer in the case's state."""
     kept = {one.answered_at for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE}
     kept |= {one.at for one in (case.publication.objections if case.publication else ())}
     for entry in entries:

@@ -127,7 +127,7 @@ RECOVERABLE_TRUST_FAILURES = frozenset(
 
 
 def check_certificate_bindable(binding: BoundCertificate, error: errors.DomainError | None) -> None:
-    """Raise the validation error, unless the certificate may still become usable."""
+    """Raise ``error`` from the certificate's validation, unless the certificate may still become usable."""
     if error is None or error.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
         return
     is_early = binding.bound_at < binding.certificate.valid_from

@@ -32,7 +32,7 @@ def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Dec
 
 
 def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
-    """Give a correction or cancellation its grant's names and prizes, as the other ``changes`` left them."""
+    """Update a correction or cancellation with its grant's names and prizes, after applying the other ``changes``."""
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
 
@@ -72,7 +72,7 @@ def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
 def check_correction_has_effect(
     change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
 ) -> None:
-    """Raise NameUnchanged if a correction changes no recipient or, if all must change, misses one."""
+    """Raise NameUnchanged if a correction changes no recipient or, with ``for_every_recipient``, not all of them."""
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
     unchanged = [
@@ -119,5 +119,5 @@ def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[De
 
 
 def build_draft_to_sign(draft: Decision, grant: Decision | None, rulebook: Rulebook, at: datetime) -> Decision:
-    """Return the draft with the prizes of that day, citing the grant that it changes, if any."""
+    """Return the draft with its prizes calculated as of ``at``, citing the current number and date of any ``grant``."""
     return with_calculated_prizes(cite_current_grant_number_and_date(draft, grant) if grant else draft, rulebook, at)

@@ -231,7 +231,7 @@ class _OleReader:
         self._table = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
 
     def read_stream_start(self, entry: bytes, root_entry: bytes) -> bytes:
-        """Return the first bytes of a directory entry's stream. A short stream lies inside the root's."""
+        """Return the first bytes of an entry's stream. Short streams are stored inside the root entry's stream."""
         sector, size = struct.unpack_from("<LL", entry, 116)
         if size >= _SHORTEST_STREAM_IN_SECTORS:
             return self._read_sector(sector)

@@ -40,7 +40,7 @@ def load_upright_photo(photo: bytes) -> Image.Image:
 
 
 def _convert_for_scaling(image: Image.Image) -> Image.Image:
-    """Convert 16 bits of grey, which Pillow would clip to white, and palettes, whose thin lines it would drop."""
+    """Convert 16-bit grey and palette images, which Pillow would clip to white or scale without their thin lines."""
     if image.mode.startswith("I"):
         return image.point(lambda grey: grey / 256).convert("L")
     if image.mode in {"1", "P"}:

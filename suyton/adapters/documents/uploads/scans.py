@@ -21,7 +21,7 @@ _PROCESS = "suyton.adapters.documents.uploads.scan_process"
 
 @dataclass(frozen=True)
 class Scan:
-    """A stored PDF and what its first pages show."""
+    """A scanned paper: the stored PDF, with the text and QR codes of its first pages."""
 
     document: DocumentReference
     text: str
@@ -37,7 +37,7 @@ class ScanReader:
         self._read_cached = lru_cache(CACHE_SIZE)(self._read_scan_uncached)
 
     def read_scan(self, files: Sequence[DocumentReference]) -> Scan:
-        """Return the scan that these stored files make: one PDF, or one photo per page.
+        """Read a scan from stored files: either one PDF, or one photo per page.
 
         Photos are stored as a new PDF. The content decides what a file is, not its media type.
 

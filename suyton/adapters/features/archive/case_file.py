@@ -31,7 +31,7 @@ def build_case_file_zip(
     history: bytes,
     minutes: Iterable[tuple[str, BinaryIO]] = (),
 ) -> BinaryIO:
-    """Return the ZIP rewound. The ``history``, a PDF, and the ``minutes`` are for reading, and prove nothing."""
+    """Build a case file as a rewound ZIP. The ``history`` PDF and the ``minutes`` are only for reading, not proof."""
     packed = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
     with ZipFile(packed, "w", ZIP_DEFLATED) as archive:
         archive.writestr(HISTORY, history)

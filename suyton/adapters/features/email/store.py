@@ -43,7 +43,7 @@ class SentEmail:
 
 @dataclass(frozen=True)
 class MailOutage:
-    """Since when no e-mail can be sent, and the latest error."""
+    """An outage of the mail server: when it began, and the latest error."""
 
     since: datetime
     reason: str
@@ -105,7 +105,7 @@ class EmailStore(Queries):
             session.execute(delete(SentEmailRow).where(*old))
 
     def list_refusals_since(self, since: datetime, limit: int | None = None) -> tuple[str, ...]:
-        """List the SMTP error of each e-mail, newest first; it is empty for an accepted e-mail."""
+        """List the SMTP error of each e-mail sent after ``since``, newest first; "" for an accepted e-mail."""
         query = select(SentEmailRow.refusal).where(SentEmailRow.sent_at > since)
         return tuple(one for (one,) in self._list_rows(query.order_by(SentEmailRow.sent_at.desc()).limit(limit)))
 

@@ -66,7 +66,7 @@ class Exemplars(Queries):
         return self._list_values(query.order_by(ExemplarRow.id))
 
     def suggest_exemplars(self, year: int, visibility: Visibility) -> list[ExemplarSuggestion]:
-        """Suggest the year's outstanding awards that have no model yet, most reasons first.
+        """Suggest the year's outstanding awards that are not yet exemplars; those with the most reasons come first.
 
         Only provincial staff get suggestions, since these reveal how councils voted and agencies
         answered.

@@ -51,7 +51,7 @@ class BatchCounts:
 
 
 def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
-    """Read for each record its whole person's facts in any standing, except those of undone imports."""
+    """Map each record's id to the facts on all records of its person, in any status, except from undone imports."""
     linked = read_linked_records(session, subject_ids)
     facts = read_facts_by_record(session, {*subject_ids, *linked}, FactRow.source.not_in(_UNDONE_IMPORTS))
     return {
@@ -167,7 +167,7 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
 
 
 def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple[HistoryImport, str, Overlap]]:
-    """Read what the imports that still stand have skipped on these records, oldest import first."""
+    """Read the facts and closed years that imports in force skipped as duplicates on these records, oldest first."""
     link, imports = ImportedRecordRow, HistoryImportRow
     query = select(link.import_id, link.subject_id, link.overlap).where(
         link.subject_id.in_(subject_ids),
@@ -189,7 +189,7 @@ def _hand_over_overlaps(
     lost: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
 ) -> None:
-    """Add the facts and closed years that an undo has just taken, as those of the first import that skipped them.
+    """Restore the facts and closed years that an undo removed, under the first import that had skipped them.
 
     As in `write_batch`, a fact that the person still has from another source is stored as a copy.
     """
@@ -260,7 +260,7 @@ def _log_record_changes(
 
 
 def find_import_violations(session: Session) -> Iterator[Violation]:
-    """Find the undone imports that have left a fact that counts, or a closed year."""
+    """Yield a violation for each undone import that has left a fact or a closed year on a record."""
     undone = select("history_import:" + HistoryImportRow.id).where(HistoryImportRow.stage == ImportStage.UNDONE)
     facts = select(FactRow.source).where(FactRow.source.in_(undone), FactRow.standing != FactStanding.STRUCK)
     years = select(ClosedYearRow.closed_by).where(ClosedYearRow.closed_by.in_(undone))

@@ -137,7 +137,7 @@ class SqlHistoryImports(Queries):
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def find_start_receipt(self, import_id: str, act: Act) -> Receipt | None:
-        """Find the receipt of a start that is sent again. Raises IdempotencyKeyReused."""
+        """Find the receipt of an earlier identical request to start this import. Raises IdempotencyKeyReused."""
         with self._transactions.open_read_session() as session:
             return find_receipt_by_key(session, f"history_import:{import_id}", STARTED, act)
 

@@ -1,4 +1,4 @@
-"""Stores how a unit or a province corrected the reading of its spreadsheets."""
+"""Stores users' corrections to how the spreadsheets of a unit or province are parsed."""
 
 from collections.abc import Mapping
 from itertools import islice
@@ -40,13 +40,13 @@ class SpreadsheetMappings(Queries):
     def save_history_corrections(
         self, import_id: str, unit_id: str, columns: Texts, answers: Mapping[str, Texts]
     ) -> None:
-        """Save the corrections to a unit's list of earlier awards. Each import has its own, which its undo ends."""
+        """Save the corrections to a unit's spreadsheet of earlier awards. They apply until their import is undone."""
         self.save_import_corrections(_HISTORY + unit_id, import_id, columns, answers)
 
     def map_history_corrections(
         self, province_id: str, except_import_id: str = ""
     ) -> dict[str, tuple[Texts, Mapping[str, Texts]]]:
-        """Return each unit's columns and answers from the imports that were not undone. Later ones prevail."""
+        """Map unit ids to the column and value corrections of imports that were not undone; later imports win."""
         query = (
             select(SpreadsheetMappingRow)
             .join(HistoryImportRow, HistoryImportRow.id == SpreadsheetMappingRow.owner_id)

@@ -28,7 +28,7 @@ _ID_AND_NAME_COLUMNS: Mapping[str, tuple[Any, Any]] = {
 
 
 def read_case_names(session: Session, chains: Iterable[str]) -> dict[str, str]:
-    """Map chains to their names; for a decision, its first recipient's. The caller checks who may read them."""
+    """Map audit chains to display names (for a decision, its first recipient's). The caller checks permissions."""
     ids = defaultdict(list)
     for case_type, _, case_id in (chain.partition(":") for chain in chains):
         ids[case_type].append(case_id)

@@ -1,4 +1,4 @@
-"""Finds a year's exceptions in the audit log and the cases."""
+"""Finds a year's audit exceptions (departures from the ordinary procedure) in the audit log and the cases."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -64,7 +64,7 @@ class ExceptionPeriod(Enum):
 
 @dataclass(frozen=True)
 class ExceptionFilter:
-    """A period, as it is known at ``now``."""
+    """Selects the audit exceptions of one period that a reader may see, optionally for one unit."""
 
     year: int
     now: datetime
@@ -103,14 +103,14 @@ _CURSOR_COLUMNS = (SortColumn(EntryRow.at, datetime), SortColumn(EntryRow.id, in
 
 
 class _Source(Protocol):
-    """One of the places where exceptions are found."""
+    """A source of audit exceptions that can count and list them."""
 
     def count_by_kind(self, session: Session) -> Counter[ExceptionKind]: ...
 
     def list_newest(
         self, session: Session, kind: ExceptionKind | None, after: _SortKey, limit: int
     ) -> Iterable[_Match]:
-        """List at least the newest ``limit`` matches of this kind that come after the key; more do no harm."""
+        """List at least the ``limit`` newest matches of this kind after the sort key ``after``; it may list more."""
         ...
 
 
@@ -168,7 +168,7 @@ class _StoredExcesses:
 
 @dataclass(frozen=True)
 class _Computed:
-    """The exceptions that SQL alone cannot tell."""
+    """Audit exceptions that were computed in Python, because SQL alone cannot find them."""
 
     matches: Sequence[_Match]
 
@@ -251,7 +251,7 @@ class ExceptionQueries(Queries):
 
 
 def _list_entry_conditions(kind: ExceptionKind) -> list[ColumnElement[bool]]:
-    """List the ways in which an audit entry is of this kind. Migration 0056 indexes the entries with these facts."""
+    """List SQL conditions, any of which makes an audit entry an exception of this kind. Migration 0056 indexes them."""
     tags = list_tags_of_kind(kind)
     return [
         *([EntryRow.tag.in_(tags)] if tags else []),
@@ -274,7 +274,7 @@ def _match_departure(tag: str, departure: Departure) -> ColumnElement[bool]:
 
 
 def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[bool]]) -> Iterator[_Match]:
-    """Find the parents' acts whose entries do not say so: those of version 1.1, and of destroyed dossiers."""
+    """Find acts by parent units whose audit entries lack the parent's id (version 1.1, or destroyed dossiers)."""
     for one in find_parent_acts(session, EntryRow.facts[INHERITED_FROM_FACT].as_string().is_(None), *where):
         details = {INHERITED_FROM_FACT: one.parent_id}
         outline = AuditException(ExceptionKind.BY_PARENT, ExceptionSource.AUDIT_ENTRY, one.act.at, one.act.chain)
@@ -282,7 +282,7 @@ def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[b
 
 
 def _list_excess_sources(session: Session, filters: ExceptionFilter) -> list[_Source]:
-    """Use the stored excesses that are still right, and judge the other cases afresh."""
+    """List the sources of cases over an allowance: stored rows that are up to date, and the other cases recomputed."""
     outdated = {year: match_outdated_cases(session, year) for year in filters.allowance_years}
     where = [or_(*(match_current_rows(*one) for one in outdated.items()))]
     fresh = [*compute_excesses(session, or_(*outdated.values())).values()]

@@ -39,7 +39,7 @@ class SearchScope:
 
 @dataclass(frozen=True)
 class _DeadlineSpan:
-    """A deadline that a case had at the end of some days; it lost it on the day ``until``."""
+    """A deadline of a case at one stage, and the day ``until`` on which it stopped applying."""
 
     chain: str
     stage: str
@@ -136,7 +136,7 @@ def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_Deadline
 
 
 def _select_overdue_spans(session: Session, spans: Iterable[_DeadlineSpan]) -> list[_DeadlineSpan]:
-    """Keep those that outlasted their deadline. On its own day, any act before the hour counts as in time."""
+    """Keep the spans whose deadline was missed. On the due day, any act up to the due time counts as in time."""
     reached = [one for one in spans if one.until >= _to_day(one.due_at)]
     on_last_day = {one.chain for one in reached if one.until == _to_day(one.due_at)}
     times = defaultdict(list)

@@ -1,4 +1,4 @@
-"""Statistics and metrics: who was honoured, where cases stand, and how long they take."""
+"""Statistics and metrics: who was honoured, which stages open cases are at, and how long they take."""
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
@@ -82,7 +82,7 @@ class OpenCases:
 
 @dataclass(frozen=True)
 class Month:
-    """The number of cases that are overdue with a deadline in this month."""
+    """A month, and the number of overdue cases whose deadline was in it."""
 
     first: date
     late: int
@@ -175,7 +175,7 @@ class Statistics(Queries):
     def measure_timeliness(
         self, year: int, visibility: Visibility, get_rulebook: Callable[[Nomination], Rulebook]
     ) -> Timeliness:
-        """Time the year's latest awards of each kind, and list the open cases waiting longest."""
+        """Measure how long the year's latest awards of each kind took, and list the longest-waiting open cases."""
         honoured = NominationFilter(year=year, stages=HONOURED_STAGES, visible_to=visibility)
         under_way = build_nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
         row = NominationRow

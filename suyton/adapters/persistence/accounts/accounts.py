@@ -87,7 +87,7 @@ class Accounts(Queries):
         return dict(self._list_rows(select(AccountRow.id, AccountRow.name).order_by(AccountRow.id)))
 
     def list_labels_by_id(self, at: datetime, name_role: Callable[[str], str] | None = None) -> dict[str, str]:
-        """Map every account to its name, with namesakes told apart."""
+        """Map every account id to a display name, adding the unit, role or username where names are equal."""
         query = select(AccountRow.id, AccountRow.login, AccountRow.name).order_by(AccountRow.id)
         return self._disambiguate_names([Account(*row) for row in self._list_rows(query)], at, name_role)
 
@@ -134,7 +134,7 @@ class Accounts(Queries):
         return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
     def get_council_for_sitting(self, council_id: str, at: datetime) -> Council:
-        """Return the council, in which nobody has a seat who was named as a stand-in under their present role."""
+        """Return the council without seats for accounts named as stand-ins during their current appointment."""
         named = type_coerce(EntryRow.facts, JSON)[STAND_IN_ACCOUNT_FACT].as_string()
         stand_ins = select(AppointmentRow.account_id).where(
             AppointmentRow.role == Role.COUNCIL_MEMBER,
@@ -301,7 +301,7 @@ _SELECT_BLOC_YEARS_LED = (
 def add_derived_appointments(
     session: Session, appointments: tuple[Appointment, ...], load_provinces: Callable[[], Mapping[str, Province]]
 ) -> tuple[Appointment, ...]:
-    """Add the derived appointments: at merged bodies, as leader of blocs, and at units under their own."""
+    """Add the appointments that follow from mergers, from leading a bloc, and from being a parent unit's officer."""
 
     def read_bloc_years_led(unit_ids: Collection[str]) -> list[BlocYear]:
         years = session.scalars(_SELECT_BLOC_YEARS_LED, {"units": [*unit_ids]})

@@ -139,6 +139,6 @@ class Callers(Queries):
 
 
 def _extract_distinct_values(rows: Rows, kind: type[PartT]) -> tuple[PartT, ...]:
-    """Build each distinct value of this kind, in the order of the rows."""
+    """Build one instance of ``kind`` for each distinct value of its columns in the joined rows, in row order."""
     distinct = dict.fromkeys(row[_COLUMN_SLICES[kind]] for row in rows)
     return tuple(kind(*values) for values in distinct if values[0] is not None)

@@ -73,7 +73,7 @@ class People(Queries):
         return tuple(sorted(ours, key=lambda one: vietnamese_sort_key(one.name, is_person=True)))
 
     def list_taken_logins(self) -> frozenset[str]:
-        """List what no new account may use as its login, in any province."""
+        """List all account ids and logins of all provinces; a new account may use none of them as its login."""
         accounts = self._list_rows(select(AccountRow.id, AccountRow.login))
         return frozenset(name for account in accounts for name in account)
 
@@ -228,7 +228,7 @@ def _load_person(session: Session, row: AccountRow) -> Person:
 
 
 def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
-    """Read people with all their offices, in a fixed number of queries."""
+    """Load people with their appointments and substitutes, in a fixed number of queries."""
     accounts = list(rows)
     ids = [row.id for row in accounts]
     held: dict[str, list[Appointment]] = {account_id: [] for account_id in ids}

@@ -128,7 +128,7 @@ def lock_chain_heads(session: Session, chains: Sequence[str]) -> dict[str, Chain
 def append_entry_to_each_chain(
     session: Session, heads: Mapping[str, ChainHead], entries: Sequence[tuple[Entry, AuditFilterKeys]]
 ) -> None:
-    """Append one entry of the process, without attachments, to each of many locked chains."""
+    """Append one system entry, without attachments, to each of many locked audit chains."""
     if not entries:
         return
     hashes = compute_state_hashes(session, heads)
@@ -166,7 +166,7 @@ def append_entry_after_head(
 
 
 def _record_files_and_notify_represented(session: Session, entry: Entry) -> None:
-    """Record the entry's files, and notify the absent person or the unit under a parent for whom it was made."""
+    """Record the entry's files; if a substitute or parent unit acted, notify the person or unit that it acted for."""
     record_document_uses(session, entry.chain, entry.attachments)
     if notice := make_substitute_acted_notice(entry):
         insert_notice(session, notice)

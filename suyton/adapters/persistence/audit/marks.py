@@ -1,4 +1,4 @@
-"""Marks: the head of each audit chain at each verification, and one hash over all of them.
+"""Records the head of each audit chain at each verification (a "mark"), and computes one hash over all marks.
 
 An entry's hash covers only its own chain. One head for all chains would make every writer wait for
 every other, so the next verification ties the chains together with marks instead

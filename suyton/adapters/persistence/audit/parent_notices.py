@@ -22,7 +22,7 @@ def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) 
 
 
 def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:
-    """Return the notice to the unit for which its parent acted. The key admits one per case, kind of act and day."""
+    """Build the notice that tells a unit that its parent acted for it; one per case, kind of act, account and day."""
     day = to_local_date(entry.at)
     unit, parent = (units.get_history(one).name_on(day) for one in (entry.scope_id, entry.author.inherited_from))
     return Notice(

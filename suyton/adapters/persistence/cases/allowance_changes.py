@@ -1,4 +1,4 @@
-"""Reads how allowances were changed, so that a raised one also serves the cases that began before."""
+"""Reads the changes to allowances, so that an increase also applies to cases that were opened before it."""
 
 from collections.abc import Mapping
 from datetime import datetime
@@ -27,7 +27,7 @@ class AllowanceChanges:
         self._on_page, self._in_files = cache(self._read_page_changes), cache(self._read_file_changes)
 
     def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
-        """Raise a case's allowance to the one that is in force now or, if the case has ended, was in force then."""
+        """Return the case's allowance with any increase in force now or, for an ended case, when it ended."""
 
         def find_terms(changes: _Changes) -> Mapping[str, str]:
             return next((terms for at, terms in changes if claim.is_open_at(at)), {})

@@ -89,7 +89,7 @@ class AllowanceReader:
         self._changes = AllowanceChanges(session)
 
     def list_pools(self, claim: AllowanceClaim) -> list[Pool]:
-        """List the pools in which a case needs a place, by its own rules and by its movement's."""
+        """List the pools (an allowance in one scope) that a case counts against, under its rules and its movement's."""
         movement = self._find_movement(claim.movement_id)
         of_movement = tuple(one for one in (movement.allowances if movement else ()) if one.award_id == claim.award_id)
         found: list[Allowance] = []
@@ -121,7 +121,7 @@ class AllowanceReader:
     def list_exceeded_uses(
         self, *where: ColumnElement[bool], only_binding: bool = False
     ) -> Iterator[tuple[AllowanceClaim, AllowanceUse]]:
-        """Yield each matching case that is over one of its allowances, once for each."""
+        """Yield (claim, use) for each matching case and each allowance that the case exceeds."""
         return (
             (claim, use)
             for claim in self._read_claims(NominationRow.stage.in_(LIVE_STAGES), *where)
@@ -132,7 +132,7 @@ class AllowanceReader:
         )
 
     def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
-        """Do the same, and load the whole cases."""
+        """Yield the results of `list_exceeded_uses` with each case's full state loaded."""
         found = [(claim.id, use) for claim, use in self.list_exceeded_uses(*where, only_binding=only_binding)]
         query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
         cases = {case.id: case for case in self._session.scalars(query)} if found else {}
@@ -186,7 +186,7 @@ class AllowanceReader:
             yield match_movement(pool.movement_id)
 
     def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
-        """List these awards of the pool's year that are on record without a case, such as by an import, each once."""
+        """Read these awards of the pool's year that have no nomination, such as imported ones, each once."""
         if not pool.counts_outside_awards:
             return []
         rules = [rule for rulebook in self._rulebooks.values() if rulebook for rule in rulebook.awards]
@@ -228,7 +228,7 @@ class AllowanceReader:
         return read_unit_histories(self._session)
 
     def _list_places_taken_outside(self, pool: Pool) -> list[datetime]:
-        """List when each award without a case was put on record. None counts where a ground is excepted."""
+        """List when each award that uses the pool without a nomination was recorded; none if a ground is exempt."""
         rule = pool.allowance
         if pool not in self._outside:
             awards = [] if rule.except_ground else self._read_outside_awards(pool, rule.award_id)
@@ -254,7 +254,7 @@ class AllowanceReader:
         return 0
 
     def _sort_by_time_of_claim(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
-        """Sort cases by the audit entry with which each last took its place.
+        """Sort case ids by when each case last began to count against the allowance, according to the audit log.
 
         Awards that were granted without a reason come first, since they cannot give their places back.
         """
@@ -278,7 +278,7 @@ class AllowanceReader:
 
 
 def list_uses_to_check(session: Session, before: Nomination | None, step: Step[Nomination]) -> list[AllowanceUse]:
-    """List the allowances in which a user's act needs a place. A vote's result is never refused."""
+    """List the use of each allowance that a user's act must stay within; none for system acts, such as vote results."""
     if step.entry.role == Role.PROCESS or step.state.stage not in LIVE_STAGES:
         return []
     reader = AllowanceReader(session, [step.state])
@@ -296,7 +296,7 @@ def list_uses_if_decided(session: Session, cases: Collection[Nomination]) -> dic
 
 
 def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:
-    """Yield the decided cases that are over a binding allowance without a reason, even by its largest size."""
+    """Yield the decided cases that exceed a binding allowance, even at its largest size, with no recorded reason."""
     reader = AllowanceReader(session, at_most=True)
     found = reader.list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where, only_binding=True)
     return (one for one in found if one.case.allowance_reason is None and one.case.destroyed_at is None)
@@ -320,13 +320,13 @@ class AllowanceQueries(Queries):
             return {case.id: reader.list_uses(case) for case in cases}
 
     def check_proposal(self, step: Step[Nomination]) -> None:
-        """Raise as recording the proposal would now."""
+        """Check a proposal against its allowances without storing it, raising the error that storing it would."""
         uses = {one.pool: one for one in self.list_uses([step.state], are_pending=True)[step.state.id]}
         checked = allowance_use.list_pools_to_check(None, step, list(uses))
         allowance_use.check_within_allowances(step.state, (uses[pool] for pool in checked))
 
     def count_places_for_council(self, agenda: Sequence[Nomination]) -> dict[str, int]:
-        """Count, by award, the most items that a council may recommend under refusing allowances.
+        """Count, by award, how many agenda items the council may still recommend within the enforced allowances.
 
         An award is left out if one of its items is not limited. An allowance that only some items share is checked
         again when the decision is drafted.

@@ -513,7 +513,7 @@ def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: 
 
 
 def _drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> bool:
-    """Take units off an open box's roll whose vote would be a second one since a merger; return whether there were any."""
+    """Remove from an open ballot's roll the units that a merger left without a vote; return True if any."""
     if ballot.voter_role is not Role.UNIT_OFFICER or not (successors := read_merged_units(session)):
         return False
     row = _lock_ballot(session, ballot.id)

@@ -12,7 +12,7 @@ from suyton.domain.procedure import Step
 
 class ComplaintChecks(Queries):
     def needs_new_appraisal(self, case: Nomination, answer: Step[Nomination]) -> bool:
-        """Return whether its appraisal was unlawful, or its reservations cannot be made again. Store nothing."""
+        """Return whether the case's appraisal was unlawful, or resuming the case would fail its checks. A dry run."""
         if not enters_reserving_stage(case.stage, answer.state.stage):
             return False
         if case.outcome == Outcome.CANCELLED_UNLAWFUL_APPRAISAL:

@@ -1,4 +1,4 @@
-"""Stores, in the transaction of an act, the messages that follow from it."""
+"""Stores the messages that an act sends to other cases, in the act's transaction."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -32,7 +32,7 @@ def store_messages_of_nomination(session: Session, before: Nomination | None, st
 
 
 def store_messages_of_round(session: Session, before: BlocRound | None, step: Step[BlocRound]) -> None:
-    """Store the messages once the round's row is written.
+    """Store the messages that a round's act sends to its nominations. Call it after the round's row is written.
 
     Raise Unsettled if a ballot would open while a nomination has yet to hear of the last one, and so would miss it.
     """
@@ -51,7 +51,7 @@ def store_messages_of_sitting(session: Session, before: Sitting | None, step: St
 
 
 def store_messages_of_decision(session: Session, before: Decision, step: Step[Decision]) -> None:
-    """Store the messages once the decision has its number."""
+    """Store the messages that a decision's act sends to its nominations. Call it after any number is assigned."""
     act, entry = DECISIONS.get_act_of_tag(step.entry.tag), step.entry
     store_signals(session, decision_outcomes.derive_signals(ListChange(act, before, step.state)), entry.at)
     if act in {DecisionAct.STRIKE, DecisionAct.LAPSE} and before.kind.takes_from_lists:

@@ -1,4 +1,4 @@
-"""Stores which cases are over an allowance, because judging a whole year takes seconds.
+"""Caches in a table which cases exceed an allowance, because computing that for a whole year takes seconds.
 
 The table is right as of a position in the audit log. A reader judges afresh the cases that later entries may have
 changed, and so gets today's answer however old the table is.
@@ -50,7 +50,7 @@ class CaseExcess:
 
 
 def compute_excesses(session: Session, *where: ColumnElement[bool]) -> dict[str, CaseExcess]:
-    """Judge the matching cases, and map those that are over an allowance by their ids."""
+    """Map the id of each matching case that exceeds an allowance to its largest excess."""
     found = sorted(AllowanceReader(session).list_exceeded_uses(*where), key=lambda one: one[1].used - one[1].size)
     explained_at = NominationRow.state["allowance_reason", "at"].as_string()
     explained = select(NominationRow.id, explained_at).where(explained_at.is_not(None), *where)
@@ -71,7 +71,7 @@ def compute_excesses(session: Session, *where: ColumnElement[bool]) -> dict[str,
 
 
 def match_outdated_cases(session: Session, year: int) -> ColumnElement[bool]:
-    """Match the year's cases of which the table may be wrong by now."""
+    """Build the SQL condition for the year's cases whose cached excess may be out of date."""
     stored = session.get(ExcessYearRow, year)
     is_usable = stored is not None and stored.basis == _read_basis(session)
     changed = _match_cases_affected_after(session, stored.position) if stored and is_usable else true()
@@ -79,7 +79,7 @@ def match_outdated_cases(session: Session, year: int) -> ColumnElement[bool]:
 
 
 def match_current_rows(year: int, outdated: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Match the year's rows of the table that are still right."""
+    """Build the SQL condition for the year's cached excess rows that are up to date."""
     return and_(ExcessRow.year == year, ExcessRow.nomination_id.not_in(select(NominationRow.id).where(outdated)))
 
 
@@ -88,7 +88,7 @@ def _read_basis(session: Session) -> str:
 
 
 def _match_cases_affected_after(session: Session, position: int) -> ColumnElement[bool]:
-    """Match every case that may share an allowance with something that has changed since that position."""
+    """Match every case that may share an allowance with something changed after this audit log position."""
     place = AuditPositionRow.place
     later = select(AuditPositionRow.entry_id).where(or_(place > position, place.is_(None)))
     query = select(EntryRow.chain, EntryRow.unit_id, _AFFECTS_ALL).where(EntryRow.id.in_(later))
@@ -116,7 +116,7 @@ def _match_cases_affected_after(session: Session, position: int) -> ColumnElemen
 
 
 def _list_shared_awards(session: Session, changed_ids: Collection[str], *, has_new_facts: bool) -> set[str]:
-    """List the awards whose places all units share, if a changed case or an award on a record may count for them."""
+    """List the awards whose allowance all units share, if the changed awards or new facts may count against it."""
     editions = session.execute(select(RulebookRow.edition, RulebookRow.sha256)).all()
     rulebooks = (find_archived_rulebook(session, *one) for one in editions)
     return {
@@ -134,7 +134,7 @@ def _read_rows(session: Session, *where: ColumnElement[bool]) -> dict[str, CaseE
 
 
 def find_wrong_excess_rows(session: Session) -> Iterator[Violation]:
-    """Compare the rows that a reader would trust with a fresh judgement."""
+    """Recompute the cached excesses that count as up to date, and yield a violation for each year that differs."""
     for year in session.scalars(select(ExcessYearRow.year)).all():
         outdated = match_outdated_cases(session, year)
         stored = _read_rows(session, match_current_rows(year, outdated))
@@ -146,7 +146,7 @@ def find_wrong_excess_rows(session: Session) -> Iterator[Violation]:
 
 
 def forget_stored_excesses(session: Session) -> None:
-    """Have every year judged afresh."""
+    """Invalidate the cached excesses of all years, so that they are recomputed."""
     session.execute(delete(ExcessYearRow))
 
 
@@ -159,7 +159,7 @@ class Excesses(Queries):
             return list(AllowanceReader(session).list_excesses(NominationRow.year == year, candidates))
 
     def refresh(self) -> None:
-        """Bring the table up to the last position of the audit log. Any number of processes may try at once."""
+        """Update the cached excesses to the end of the audit log. Safe to call from several processes at once."""
         for year in self._list_values(
             select(NominationCountRow.year).distinct().order_by(NominationCountRow.year.desc())
         ):
@@ -187,7 +187,7 @@ class Excesses(Queries):
 
 
 def _move_position(session: Session, year: int, was: dict[str, Any] | None, now: dict[str, Any]) -> bool:
-    """Return False if another process has refreshed the year meanwhile."""
+    """Advance the year's audit log position by compare-and-swap; return False if another process did so first."""
     if was is None:
         return insert_if_absent(session, ExcessYearRow, year=year, **now)
     moved = update(ExcessYearRow).filter_by(year=year, **was).values(now).returning(ExcessYearRow.year)

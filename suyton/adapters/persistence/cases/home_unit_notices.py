@@ -1,4 +1,4 @@
-"""Notices that tell a unit what another has proposed for it or its people, and what was awarded."""
+"""Notices that tell a nominee's home unit about a nomination by another unit, and about its award."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ from suyton.ports import Notice
 
 
 def build_home_unit_notices(before: NominationStage | None, step: Step[Nomination]) -> Iterator[Notice]:
-    """Build the notices for a step. They lead to the record, because the dossier is the proposing unit's."""
+    """Yield the notice to the nominee's home unit. It links to the record, as the dossier is the proposing unit's."""
     case = step.state
     if not case.home_unit_id:
         return

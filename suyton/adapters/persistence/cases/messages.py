@@ -1,4 +1,4 @@
-"""Stores the messages between cases with their acts, and lets each receiver take them once and in order."""
+"""Stores messages between cases in the sending act's transaction; each receiver consumes them once, in order."""
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
@@ -51,7 +51,7 @@ def store_messages(session: Session, messages: Iterable[Message], at: datetime) 
 
 
 def store_signals(session: Session, batches: Iterable[Signals], at: datetime) -> None:
-    """Store a list's acts. A nomination that has ended gets only those that reopen it, or that it must answer."""
+    """Store a list's messages to nominations. Ended nominations get only those that reopen them or need a reply."""
     for batch in batches:
         acts = list(batch.acts)
         if ids := [id_ for id_, act in acts if not batch.reopens and act.act not in PLACING_ACTS]:
@@ -61,7 +61,7 @@ def store_signals(session: Session, batches: Iterable[Signals], at: datetime) ->
 
 
 def take_message(session: Session, chain: str, act_key: str) -> None:
-    """Delete the oldest message of a locked case if this act takes it.
+    """Delete a locked case's oldest pending message, which must be the one that this act applies.
 
     Raises:
         StaleRevision: another message waits, which the workflow must take first.
@@ -78,7 +78,7 @@ def take_message(session: Session, chain: str, act_key: str) -> None:
 
 
 def list_awaited_receivers(session: Session, sender: str) -> set[str]:
-    """List the cases that have yet to take a message of this one."""
+    """List the chains of the cases that have a pending message from ``sender``."""
     return set(session.connection().scalars(_FIND_RECEIVERS, {"of_chain": sender}))
 
 
@@ -92,10 +92,10 @@ class Backlog:
 
 
 class SqlMessages(Queries):
-    """Reads pending messages, and records refusals. The transaction of an act stores and takes them."""
+    """Reads pending messages and records refusals. Messages are stored and consumed in the transactions of acts."""
 
     def list_inbox(self, chain: str) -> Sequence[Message]:
-        """List a case's oldest messages. Those that repeat an act which it has recorded are deleted instead."""
+        """List a case's oldest pending messages, first deleting those whose act is already in its audit chain."""
         rows = self._fetch_rows(_FIND_INBOX, of_chain=chain)
         if not any(is_recorded for *_, is_recorded in rows):
             return [Message(sender, receiver, content) for sender, receiver, content, _ in rows]
@@ -104,7 +104,7 @@ class SqlMessages(Queries):
         return self.list_inbox(chain)
 
     def refuse(self, message: Message, code: str, reply: Message | None, at: datetime) -> None:
-        """Keep only the trace of a message, and store the reply to it; idempotent."""
+        """Mark a message as refused, delete its content, and store the reply, if any. Idempotent."""
         own = MessageRow.receiver == message.receiver, MessageRow.key == message.key, IS_PENDING
         with self._transactions.open_write_session() as session:
             lock_chain_head(session, message.receiver)
@@ -122,7 +122,7 @@ class SqlMessages(Queries):
         return [Message(*row) for row in self._fetch_rows(oldest)]
 
     def count_awaited(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
-        """Count the pending messages of this case, and of each case that has one for it or for these nominations."""
+        """Count all pending messages sent by this case, or by any case with one pending for it or these nominations."""
         receivers = [chain, *(f"nomination:{one}" for one in nomination_ids)]
         senders = select(MessageRow.sender).where(IS_PENDING, MessageRow.receiver.in_(receivers)).correlate(None)
         awaited = or_(MessageRow.sender == chain, MessageRow.sender.in_(senders))

@@ -55,14 +55,14 @@ class CaseWriter(Generic[CaseT]):
         return find_receipt(self._session, self._step.entry) if self._may_have_stored_key_or_tasks("key") else None
 
     def check_turn_and_take_message(self) -> None:
-        """Raise StaleRevision unless the step follows the stored state and overtakes no message."""
+        """Consume the message that the step applies; raise StaleRevision if it skips a revision or pending message."""
         if self._step.state.revision != (self._stored["revision"] if self._stored else 0) + 1:
             raise StaleRevision(subject=self._head.chain)
         if self._stored and self._stored["has_messages"]:
             take_message(self._session, self._head.chain, self._step.entry.key)
 
     def replace_step(self, step: Step[CaseT]) -> None:
-        """Take the step with what only this transaction could add, such as a decision's number."""
+        """Replace the step to be written by one that this transaction has completed, as with a decision's number."""
         self._step = step
 
     def add_to_audit_entry(self, facts: Mapping[str, str]) -> None:

@@ -33,7 +33,7 @@ def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Dec
 
 
 def is_change_obsolete(session: Session, change: Decision) -> bool:
-    """Return whether a change cannot be issued, as its award changed or, after signing, its grant did."""
+    """Return whether a correction or cancellation is obsolete: its award changed or, since signing, its grant did."""
     if not change.refers_to or change.is_closed:
         return False
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))

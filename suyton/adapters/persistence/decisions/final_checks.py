@@ -69,7 +69,7 @@ class FinalChecks(Queries):
             _check_case(session, draft, Progress.PROPOSED, ())
 
     def check_next_step(self, decision: Decision) -> None:
-        """Raise as drafting, signing or issuing the decision would, whichever is next."""
+        """Run the final check for the decision's next step (drafting, signing or issuing), and raise if it fails."""
         steps = {DecisionStage.NEW: Progress.DRAFTED, DecisionStage.IN_SIGNING: Progress.SIGNED}
         with self._transactions.open_read_session() as session:
             check_recipients(session, decision, steps.get(decision.stage, Progress.GRANTED))
@@ -77,7 +77,7 @@ class FinalChecks(Queries):
     def map_findings(
         self, cases: Collection[Nomination], at: datetime, decisions: Collection[Decision] = ()
     ) -> dict[str, tuple[Finding, ...]]:
-        """Map each case's id to what speaks against its award. Only for readers in the central offices."""
+        """Map each case's id to the findings against its award. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
             checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
             signed = (one for one in decisions if one.stage in SIGNED_STAGES)
@@ -91,13 +91,13 @@ class FinalChecks(Queries):
         return {one.case.id: list_findings(one) for one in checks}
 
     def list_doubts(self, case: Nomination, at: datetime) -> list[Finding]:
-        """List what the appraiser should know beside the verdict. Only for readers in the central offices."""
+        """List warnings for the appraiser, such as namesakes and other cases. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
             (check,) = add_doubts(session, read_final_checks(session, [case], with_member_counts=False))
         return [*dict.fromkeys(check.list_doubts(at))]
 
     def map_renaming_doubts(self, names: Mapping[str, str]) -> dict[str, list[Finding]]:
-        """Map the id of each nomination that a correction gives one of these names to what speaks against that."""
+        """Map each nomination id in ``names`` to the warnings against giving its nominee that new name."""
         with self._transactions.open_read_session() as session:
             cases = session.scalars(select(NominationRow.state).where(NominationRow.id.in_(names))) if names else ()
             return _map_renaming_doubts(session, [(case, names[case.id]) for case in cases])
@@ -119,12 +119,12 @@ def _map_renaming_doubts(session: Session, names: Sequence[tuple[Nomination, str
 
 
 def is_decided_elsewhere(step: Step[Nomination]) -> bool:
-    """Return whether a step reports what a vote, a decision or a signed paper has settled, so it cannot be refused."""
+    """Return whether a step only records the result of a vote, decision or signed paper, and so cannot be refused."""
     return step.entry.role == Role.PROCESS or step.entry.tag in _PAPER_TAGS
 
 
 def check_nomination_step(session: Session, before: Nomination | None, step: Step[Nomination]) -> dict[str, str]:
-    """Check a nomination's step after its record was updated. Return what spoke against an award or a new name."""
+    """Check a nomination's step after the nominee's record was updated; return any warnings as audit facts."""
     after, stage_before = step.state, before.stage if before else None
     uses = list_uses_to_check(session, before, step)
     if step.entry.tag in PROPOSAL_TAGS:
@@ -213,7 +213,7 @@ def read_final_checks(
     *,
     with_member_counts: bool = True,
 ) -> list[FinalCheck]:
-    """Read the nominees' records and rival cases, with the same number of queries for any list.
+    """Load each case's final check: the nominee's records and conflicting cases, in a fixed number of queries.
 
     Only the findings about conditions need the counts of a unit's honoured members; `check_may_reach` does not.
     """
@@ -279,7 +279,7 @@ def _list_people_named_twice(decisions: Collection[Decision], people: Mapping[st
 
 
 def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[str, tuple[Progress, str]]:
-    """Read how far cases with a reservation have come, and their decisions' numbers.
+    """Map each nomination's id to its progress towards an award and its decision's number.
 
     A nomination hears of its decision only after that is recorded, so the decision's stage counts.
     """
@@ -304,7 +304,7 @@ def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[st
 
 
 def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
-    """Add what is needed to judge the conditions again: the appraisal's result, and who leads the bloc."""
+    """Add the evidence for rechecking award conditions: the appraisal's result, and whether the unit tops its bloc."""
     if not checks:
         return []
     passes = select(EntryRow.chain, EntryRow.facts).where(
@@ -326,7 +326,7 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
 
 
 def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
-    """Add what refuses nothing, but must be shown: the nominees' other notable cases, and their namesakes."""
+    """Add the evidence for warnings, which block nothing: the nominees' other notable cases and their namesakes."""
     return add_namesakes(session, add_other_cases(session, checks))
 
 
@@ -348,7 +348,7 @@ def add_namesakes(session: Session, checks: Sequence[FinalCheck]) -> list[FinalC
 
 
 def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
-    """Add the prizes of an award's day, if the nominee got another award on it. Only then is its decision read."""
+    """Add the nominee's prizes of the decision's day to the check, if they got another award on that day."""
     case, honours = check.case, check.evidence.record.honours
     day = find_decision_date(case)
     if not (case.decision_id and any(one.decided_on == day and one.nomination_id != case.id for one in honours)):

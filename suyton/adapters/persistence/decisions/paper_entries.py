@@ -1,4 +1,4 @@
-"""Prints of hand-signed decisions, and checks of their entry, run in its transaction so none is bypassed."""
+"""Records printed drafts, and checks the entry of a hand-signed decision in that entry's transaction."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -70,7 +70,7 @@ class PaperEntries(Queries):
 
 
 def _check_number_free(session: Session, decision: Decision) -> None:
-    """Raise NumberTaken if another paper has the decision's number. The entry itself finds that out by taking it."""
+    """Raise NumberTaken if another decision has this number. For dry runs; a real entry fails when allocating it."""
     series = decision.province_id, get_decision_date(decision).year, decision.symbol
     given = session.get(NumberGivenRow, (*series, int(decision.number.partition("/")[0])))
     if given and given.decision_id != decision.id:
@@ -110,7 +110,7 @@ def list_decision_nominations(session: Session, decision: Decision) -> Sequence[
 
 
 def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> None:
-    """Refuse an entry by the decision's drafter: a paper has no digital signature."""
+    """Raise DrafterCannotIssue if the drafter enters the hand-signed decision, which no digital signature confirms."""
     entry, drafter = step.entry, find_drafter(session, step.entry.chain)
     if entry.author.is_independent_of(drafter):
         return

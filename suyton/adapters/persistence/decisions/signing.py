@@ -83,7 +83,7 @@ def check_and_number_decision(
 
 
 def list_recipients_as_of(session: Session, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
-    """Return the recipients with that day's names, and prizes less what other titles of that day pay.
+    """Return the recipients with their names as of ``at``, deducting the prizes of their other titles of that day.
 
     A correction or cancellation uses the details of the grant it refers to.
     """

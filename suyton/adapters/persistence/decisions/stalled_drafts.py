@@ -138,7 +138,7 @@ def make_signer_unable_notice(draft: Decision, at: datetime) -> Notice:
 
 
 def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
-    """Build the notice to the records clerk to print a draft; one for each signer it names."""
+    """Build the notice that asks the records clerk to print a draft; a change of signer gives a new notice."""
     until = draft.due_at.isoformat() if draft.due_at else ""
     return Notice(
         key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{draft.stage_since.timestamp()}",

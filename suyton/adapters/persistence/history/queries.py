@@ -357,7 +357,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
 
 
 def _list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
-    """Match a year's nominations and rounds, and secondly its sittings, ballots and decisions.
+    """Build two conditions for an award year's entries: of nominations and rounds, and of all other cases.
 
     Any other entry goes by its date.
     """

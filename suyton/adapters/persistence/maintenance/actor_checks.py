@@ -86,7 +86,7 @@ def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
 
 
 def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[ParentAct]:
-    """Find the acts of parent units among the entries that match, whether or not an entry says so."""
+    """Find the matching audit entries made by a parent unit's officer, even those that do not record the parent."""
     changes = _read_unit_changes(session)
     if not any(one.tag == PARENT_SET for one in changes):
         return []

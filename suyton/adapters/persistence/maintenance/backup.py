@@ -46,7 +46,7 @@ class BackupDamaged(CannotStart):
 
 
 def find_database_state(database_url: str) -> DatabaseState:
-    """Tell whether the database holds anything, without creating it."""
+    """Return whether the database is missing, empty or filled, without creating it."""
     url = parse_database_url(database_url)
     if _is_sqlite(url) and not Path(url.database or "").exists():
         return DatabaseState.MISSING
@@ -245,7 +245,7 @@ def _connect(url: URL) -> Iterator[Connection]:
 
 @contextmanager
 def _connect_to_server(url: URL) -> Iterator[Connection]:
-    """Connect outside a transaction to the URL's database or, if that is lost, to the server's own."""
+    """Connect in autocommit mode to the URL's database or, if that fails, to the server's ``postgres`` database."""
     with ExitStack() as stack:
         try:
             connection = stack.enter_context(_connect(url))

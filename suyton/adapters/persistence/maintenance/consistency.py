@@ -377,7 +377,7 @@ def find_cancelled_award_chains(session: Session, cases: Iterable[Nomination]) -
 
 
 def _make_held_by_open_case_predicate(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
-    """Return a predicate: does an open round, sitting or decision hold this nomination?"""
+    """Return a function that tests whether the round, sitting or decision a nomination awaits is open and lists it."""
     ids = _group_by_key(chain.partition(":")[::2] for chain in chains)
     open_rounds = select(RoundRow.id).where(RoundRow.id.in_(ids["round"]), ~RoundRow.is_closed)
     rounds = {f"round:{one}" for one in session.scalars(open_rounds)}
@@ -417,7 +417,7 @@ def _find_subject_name_violations(snapshot: Snapshot, ids: Sequence[str]) -> Ite
 
 
 def derive_expected_subject_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject, str, list[str]]]:
-    """Yield each subject with the name that it should have, and the chains that this follows from."""
+    """Yield each subject, its expected name, and the audit chains of the cases from which that name is derived."""
     for subject, own, decided in _read_subject_cases_and_grants(session, ids):
         sources = [*(case.chain for case in own), *(one.chain for one in decided)]
         yield subject, records.derive_expected_subject_name(subject, own, decided), sources

@@ -29,7 +29,7 @@ def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]
 
 
 def _list_unreserved(session: Session, cases: Iterable[Nomination]) -> list[tuple[Nomination, str, Rulebook]]:
-    """List the cases that passed with the initiatives that their ground needs, but have reserved none."""
+    """List the cases that passed appraisal on a ground that requires initiatives, but have reserved no initiative."""
     by_chain = {
         case.chain: case
         for case in cases

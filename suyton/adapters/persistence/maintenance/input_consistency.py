@@ -1,4 +1,4 @@
-"""Find cases whose nominee, year, movement, day of receipt, vote or scans let them escape the checks of an award."""
+"""Finds nominations whose entered data (nominee, year, movement, dates, scans) bypasses the checks of an award."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
@@ -24,7 +24,7 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 
 
 def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:
-    """Check the cases that have an award or may still get one, with a fixed number of queries."""
+    """Yield violations in the entered data of open and awarded cases, with a fixed number of queries."""
     cases = {case.chain: case for case in page if case.stage in LIVE_STAGES and case.destroyed_at is None}
     entries = defaultdict(list)
     for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):

@@ -1,4 +1,4 @@
-"""The database's part in taking over the running cases of releases up to 1.2.0."""
+"""Database steps that upgrade the running cases of releases up to 1.2.0."""
 
 from collections.abc import Collection, Iterable
 
@@ -59,7 +59,7 @@ class PendingUpgrades(Queries):
                 _store_unsent_messages(session, session.scalars(_LISTS_THAT_MAY_OWE).all())
 
     def store_unsent_messages_of(self, chains: Iterable[str]) -> None:
-        """Do the same for single lists, on which an old worker has acted after the upgrade."""
+        """Store the undelivered messages of these lists, on which an old worker has acted since the upgrade."""
         with self._transactions.open_write_session() as session:
             _store_unsent_messages(session, chains)
 

@@ -59,7 +59,7 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
 
 
 def was_loaded_with_account(engine: Engine, province_id: str, account_id: str) -> bool:
-    """Return whether the province comes from a file with this account, or was interrupted before its first account."""
+    """Return whether the province was loaded from a file, and either this account exists or no account does yet."""
     if not inspect(engine).has_table(ProvinceRow.__tablename__):
         return False
     is_founded = exists().where(EntryRow.chain == f"province:{province_id}", EntryRow.tag == FOUNDED)

@@ -130,12 +130,12 @@ class OrganisationQueries(DatedQueries):
         return set(self._list_values(units))
 
     def list_administered_units(self, province_id: str) -> list[str]:
-        """List the unit ids of a current province and those merged into it, ended units included."""
+        """List the unit ids of a current province and of the provinces merged into it, ended units included."""
         with self._transactions.open_read_session() as session:
             return list_province_unit_ids(session, read_provinces(session), province_id)
 
     def list_administered_blocs(self, province_id: str) -> list[str]:
-        """List the bloc ids of a current province and those merged into it."""
+        """List the bloc ids of a current province and of the provinces merged into it."""
         with self._transactions.open_read_session() as session:
             return list_province_unit_ids(session, read_provinces(session), province_id, BlocRow)
 

@@ -39,7 +39,7 @@ NOT_STORED = StoredProgress(0, is_closed=True)
 
 
 class ProgressQueries(Queries):
-    """Reads cases' stored revision, open state and due counts, for comparison with their workflows."""
+    """Reads cases' revisions, open state and ballots due to be counted, for comparison with their workflows."""
 
     def get_revision_and_closed_flag(self, chain: str) -> StoredProgress:
         """Return the progress of a case, or NOT_STORED if there is no such case."""
@@ -83,19 +83,19 @@ class ProgressQueries(Queries):
         )
 
     def is_count_due(self, chain: str) -> bool:
-        """Return whether the case has a vote that waits only for its workflow, and for no person."""
+        """Return whether the case has a ballot that is ready for its workflow to count."""
         with self._transactions.open_read_session() as session:
             case = load_round_sitting_or_decision(session, chain)
             return case is not None and _is_count_due(session, case)
 
     def count_pending_effects(self, chain: str) -> int:
-        """Count what a round, sitting or decision is about to do: count its ballot, and update a short list."""
+        """Count a list's pending automatic acts: a due ballot count, and updates of its nominations unless many."""
         with self._transactions.open_read_session() as session:
             case = load_round_sitting_or_decision(session, chain)
             return _count_pending_effects(session, case) if case else 0
 
     def count_pending_effects_of_votes(self, ballot_id: str) -> int:
-        """Count the same for a ballot's round or sitting, once everyone has voted."""
+        """Return `count_pending_effects` for a ballot's round or sitting, or 0 until everyone has voted."""
         owners = self._fetch_rows(_FIND_OWNER_IF_ALL_VOTED, ballot=ballot_id)
         return sum(self.count_pending_effects(chain) for (chain,) in owners)
 

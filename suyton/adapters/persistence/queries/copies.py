@@ -19,7 +19,7 @@ def _select_cases_using(files: set[str]) -> Select[str]:
 
 
 def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[Nomination]:
-    """Select the matching cases of other units and of earlier years, except those sent in the same list."""
+    """Select cases with the same report or summary, from earlier years or other units not on the same proposal list."""
     row, other = NominationRow, aliased(NominationRow)
     matches = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):

@@ -67,7 +67,7 @@ class Visibility:
 
     @property
     def record_unit_ids(self) -> frozenset[str] | None:
-        """The units whose people's records the actor may read; None for all. A province keeps those without a unit."""
+        """The ids of the units and provinces whose people's records the actor may read; None means all."""
         return None if self.everything else frozenset((*self.unit_ids, *self.province_ids))
 
     def can_read_whole_province(self, province_id: str) -> bool:
@@ -135,7 +135,7 @@ class NominationFilter:
 def build_officer_filter(
     whose: OfficerFilter | None, actor: Actor, at: datetime, visibility: Visibility
 ) -> tuple[OfficerFilter, Actor, datetime] | None:
-    """Build ``NominationFilter.officer``. Only the central offices see how the standing body divides its work."""
+    """Build ``NominationFilter.officer``; return None unless the reader is provincial staff."""
     return (whose, actor, at) if whose and visibility.is_provincial_staff else None
 
 
@@ -179,12 +179,12 @@ class CaseIndexRow:
 
     @property
     def is_urgent(self) -> bool:
-        """Whether it is an open case for a sudden deed, which is listed first."""
+        """Whether it is an open nomination for an exceptional achievement; these are listed first."""
         return self.kind is CommendationKind.SUDDEN and not self.is_closed
 
 
 def sort_urgent_first(rows: Iterable[CaseIndexRow]) -> list[CaseIndexRow]:
-    """Move open cases for sudden deeds to the front, otherwise keeping the order."""
+    """Move open nominations for exceptional achievements to the front, otherwise keeping the order."""
     return sorted(rows, key=lambda one: not one.is_urgent)
 
 
@@ -261,7 +261,7 @@ class CaseIndexQueries(Queries):
             return with_distinct_titles(session, map(build_case_index_row, session.scalars(statement)))
 
     def label_nominees(self, labels: Mapping[str, str]) -> dict[str, str]:
-        """Tell namesakes apart among these labels, which are by nomination id."""
+        """Return the labels, keyed by nomination id, with details added where two nominees have the same label."""
         with self._transactions.open_read_session() as session:
             return read_nominee_labels(session, labels)
 
@@ -331,7 +331,7 @@ def build_case_index_row(columns: Iterable[Any]) -> CaseIndexRow:
 
 
 def with_distinct_titles(session: Session, rows: Iterable[CaseIndexRow]) -> dict[str, CaseIndexRow]:
-    """Map ids to the rows, in their order, with namesakes told apart in the titles."""
+    """Map ids to the rows, in order, adding details to the titles of nominees who have the same name."""
     by_id = {one.id: one for one in rows}
     titles = read_nominee_labels(session, {id_: one.title for id_, one in by_id.items() if one.title != one.unit_name})
     return by_id | {id_: replace(by_id[id_], title=title) for id_, title in titles.items() if title != by_id[id_].title}

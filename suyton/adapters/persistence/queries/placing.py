@@ -1,4 +1,4 @@
-"""Counts the nominations that a round, sitting or decision has yet to update ("place")."""
+"""Counts how many nominations have received the last act of a round, sitting or decision ("placing")."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session

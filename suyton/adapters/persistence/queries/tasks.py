@@ -160,7 +160,7 @@ def _select_ended_units(at: datetime) -> Select[str]:
 
 
 def _select_cases_of_own_rounds(unit_ids: Collection[str]) -> CompoundSelect[str]:
-    """Select the chains of these units' rounds and of their nominations, where an inherited role gives no say."""
+    """Select the chains of these units' rounds and their nominations, where a parent unit's inherited role is void."""
     round_id = cast(BlocMemberRow.year, String) + "." + BlocMemberRow.bloc_id
     is_own = BlocMemberRow.unit_id.in_(unit_ids)
     in_round = NominationRow.round_id.in_(select(round_id).where(is_own))

@@ -105,7 +105,7 @@ class Todos(Queries):
         start: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
-        """List the user's tasks; by default sudden deeds first, then by deadline, those awaiting an agency last."""
+        """List the user's tasks; by default exceptional achievements first, then by deadline, agency waits last."""
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
         # Choose the page first, without joining the cases if possible: there may be thousands.

@@ -18,7 +18,7 @@ ClaimKey = tuple[str, str]
 
 
 def name_shared_claim(what: str, key: str) -> str:
-    """Return the ``what`` of the rows by which several cases hold one key."""
+    """Build the ``what`` column value for a claim on ``key`` that several cases may hold at once."""
     return f"{what} {key}"
 
 

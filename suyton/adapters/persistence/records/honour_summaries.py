@@ -28,7 +28,7 @@ def _select_honours(unit_ids: Collection[str]) -> Select[str]:
 
 
 def list_records_with_possible_copies(session: Session, unit_ids: Collection[str]) -> set[str]:
-    """List the records that are linked, or may state an award twice. An import adds nothing that another has added."""
+    """List the ids of records that may duplicate an award: linked ones, and those with several not all imported."""
     is_confirmed = FactRow.standing == FactStanding.CONFIRMED
     mixed = (
         _select_honours(unit_ids)
@@ -74,7 +74,7 @@ def count_honoured_members(
 def _count_surplus_holders(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> Counter[tuple[str, int, str]]:
-    """Count, by unit, year and award, the records that hold only a copy, or are a holder's second record."""
+    """Count, by unit, year and award, the records that would be counted wrongly because their award is a duplicate."""
     linked = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
     facts = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
     surplus = Counter[tuple[str, int, str]]()

@@ -1,4 +1,4 @@
-"""Finds the people who may be the same as a record's, in any unit, and reads what is known of them."""
+"""Finds records in any unit that may belong to the same person as a given record, and reads their facts and cases."""
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
@@ -24,7 +24,7 @@ from suyton.domain.record.linked_records import LinkedRecords
 
 
 def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]:
-    """List the standing body's other people who may be this one, the likeliest first."""
+    """List the other records under the same standing body that may be the same person, the likeliest first."""
     return [*_read_possible_duplicates(session, [record])[0]]
 
 
@@ -63,7 +63,7 @@ def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> l
 def read_namesakes(
     session: Session, cases: Sequence[Nomination], nominees: Sequence[Subject]
 ) -> list[tuple[NamesakeEvidence, ...]]:
-    """Read the namesakes of each case's nominee, given by their record, with the same number of queries for any list."""
+    """Read the records and cases of each nominee's namesakes, in a fixed number of queries."""
     duplicates = [
         {one: resemblance for one, resemblance in some.items() if should_check_namesake(case, resemblance)}
         for case, some in zip(cases, _read_possible_duplicates(session, nominees), strict=True)
@@ -95,7 +95,7 @@ def read_namesakes(
 
 
 def map_others_named(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
-    """Map each case's id to the other records of its nominee's unit that bear the name which a correction gives it."""
+    """For each (case, new name), map the case's id to other people's records with that name in the nominee's unit."""
     identities = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
     candidates = load_record_candidates(session, [identity for _, identity in identities])
     named = [

@@ -1,4 +1,4 @@
-"""Loads the records that may be meant by many identities at once."""
+"""Loads in bulk the records that may match given identities (unit, name and staff number)."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -75,7 +75,7 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
 
 
 def _view_from_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:
-    """Yield a person's records at these units as if they continued one another, each with the birth that is known."""
+    """Yield a person's records at these units, relinked to skip those elsewhere, with the best known birth date."""
     birth, earlier_id = person.readable_by(unit_ids).birth, ""
     for record in reversed(person.records):
         if record.unit_id in unit_ids:

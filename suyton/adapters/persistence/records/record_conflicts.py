@@ -1,4 +1,4 @@
-"""The cases of one person that conflict with one another or with an award, as a join or move can reveal."""
+"""Finds a person's cases that duplicate another case or an award, as joining or moving records can reveal."""
 
 from collections.abc import Iterator
 

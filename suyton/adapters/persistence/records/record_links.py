@@ -27,7 +27,7 @@ def split_for_queries(values: Iterable[T]) -> Iterator[list[T]]:
 
 
 def lock_people(session: Session) -> None:
-    """Let one transaction at a time run the final check, or change whom or what it finds. SQLite has one writer anyway.
+    """Take the global lock that serialises final checks and changes to the records they read; a no-op on SQLite.
 
     One lock serves all people, because a join changes which records a person has. Take it after the audit chains of
     cases, and before those of records.
@@ -52,7 +52,7 @@ def read_linked_records(session: Session, subject_ids: Iterable[str]) -> dict[st
 
 
 def match_linked_records() -> ColumnElement[bool]:
-    """Match the records that continue another, or are continued."""
+    """Build the SQL condition for records that are linked to an earlier or later record of the same subject."""
     # Not a correlated EXISTS: nearly all links are empty, so PostgreSQL would scan the table for every record.
     later = aliased(SubjectRow)
     return or_(SubjectRow.earlier_id != "", SubjectRow.id.in_(select(later.earlier_id).where(later.earlier_id > "")))
@@ -68,7 +68,7 @@ def list_joined_record_ids(session: Session, *subject_ids: str) -> set[str]:
 
 
 def map_person_ids(session: Session, subject_ids: Iterable[str]) -> dict[str, str]:
-    """Map each record's id to one that is the same for all records of its person."""
+    """Map each record's id to the id of its person's newest record, which identifies the person."""
     ids = set(subject_ids)
     linked = read_linked_records(session, ids)
     return {id_: linked[id_].newest.id if id_ in linked else id_ for id_ in ids}

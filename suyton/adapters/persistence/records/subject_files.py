@@ -38,7 +38,7 @@ def read_subject_files(
     *,
     only_honours: bool = False,
 ) -> list[SubjectFile]:
-    """Read each subject's facts up to ``until``. One that is not stored, or whose id another unit uses, has none."""
+    """Read each subject's facts up to ``until``; none for a subject that is not stored or belongs to another unit."""
     stored = read_linked_records(session, (one.id for one in subjects))
     people = [_select_own_records(one, stored) for one in subjects]
     ids = {id_ for person in people for id_ in person.readable_by(reader_units).ids}
@@ -72,7 +72,7 @@ def _select_own_records(subject: Subject, stored: Mapping[str, LinkedRecords]) -
 
 
 def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set[str]:
-    """Find those of the matching honours that are copies, for a query that counts many people's awards in SQL.
+    """Find the ids of the matching honours that duplicate another, so that SQL counts can exclude them.
 
     ``where`` may use the columns of the fact and of its record.
     """
@@ -99,7 +99,7 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
 def build_subject_records(
     session: Session, files: Sequence[SubjectFile], until: datetime | None = None, *, with_member_counts: bool = True
 ) -> list[SubjectRecord]:
-    """Reduce files to the facts that count, and add the uses of initiatives, rewarded periods and honoured members."""
+    """Build each subject's record from its valid facts, its initiative uses, rewarded periods and honoured members."""
     contents = (fact.content for file in files for fact in file.facts)
     claim, used_by = ClaimedAchievementRow, dict[str, str]()
     initiative_ids = {content.id for content in contents if isinstance(content, Initiative)}
@@ -130,7 +130,7 @@ def build_subject_records(
 def _resolve_former_award_names(
     session: Session, files: Sequence[SubjectFile], records: Sequence[SubjectRecord]
 ) -> list[SubjectRecord]:
-    """Give imported awards the id of the own award that had their name. A case's rules know only one of its names."""
+    """Give each imported award the id of the province's own award that once had its name."""
     pairs = [(file.subject.standing_body_id, record) for file, record in zip(files, records, strict=True)]
     bodies = {body for body, record in pairs if any(one.imported_from for one in record.honours)}
     names = {body: read_former_award_names(session, body) for body in bodies}

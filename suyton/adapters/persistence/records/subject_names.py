@@ -69,7 +69,7 @@ def list_kinds_on_record(session: Session, cases: Collection[Nomination]) -> Ite
 
 
 def build_record_unit_filter(unit_ids: Collection[str]) -> ColumnElement[bool]:
-    """Match at least the nominations whose nominee is on record with these units, whoever proposed them."""
+    """Match the nominations proposed by these units, or whose nominee's record belongs to one of them."""
     columns = NominationRow.unit_id, NominationRow.home_unit_id, NominationRow.merged_unit_id
     return or_(*(column.in_(unit_ids) for column in columns))
 

@@ -118,7 +118,7 @@ class SqlSubjectRecords(Queries):
             return find_current_nominee_names(session, cases)
 
     def find_merged_unit_id(self, subject_id: str, unit_id: str) -> str:
-        """Return the unit that keeps this record if it was merged into the given one, or else ""."""
+        """Return the id of the record's unit if that unit was merged into ``unit_id``, or else ""."""
         with self._transactions.open_read_session() as session:
             record = find_record_of_unit(session, subject_id, unit_id)
         return record.unit_id if record and record.unit_id != unit_id else ""
@@ -310,7 +310,7 @@ def _save_subject_step(session: Session, step: Step[Subject], head: ChainRow) ->
 
 
 def _save_link(session: Session, step: Step[Subject]) -> Receipt:
-    """Store a join or move, and tell the standing body of the cases that it brings into conflict."""
+    """Store a join or move of records, and notify the standing body of any cases that now conflict."""
     receipt = _save_subject_step(session, step, lock_audit_chain(session, step.state.chain))
     session.flush()
     insert_notices(session, [*build_conflict_notices(session, step)])
@@ -395,7 +395,7 @@ def _read_file(
 
 
 def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_units: ReaderUnits = None) -> Evidence:
-    """Read the nominee's records, whether it leads its round, and which other case uses its achievement."""
+    """Read the nominee's records, whether it tops its round's scores, and which other case uses its achievement."""
     # A record that belongs to another unit is neither used nor revealed.
     subject = find_record_of_unit(session, query.subject.id, query.subject.unit_id) or query.subject
     (file,) = read_subject_files(session, [subject], None, reader_units)
@@ -414,7 +414,7 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
 
 
 def _list_namesake_repeats(session: Session, nominee: Subject, query: EvidenceQuestion) -> set[Repeated]:
-    """List what a stored case would repeat if one of its nominee's namesakes were the same person."""
+    """List what a stored case would reward twice if one of its nominee's namesakes were the same person."""
     stored = select(NominationRow.state).filter_by(id=query.nomination_id, award_id=query.award_id)
     case = session.scalar(stored) if query.once_only_award_id or query.achievement_id else None
     if case is None or not (namesakes := read_namesakes(session, [case], [nominee])[0]):
@@ -432,7 +432,7 @@ def _list_parallel_case_stages(
 
 
 def _is_top_scorer_in_round(session: Session, evidence_query: EvidenceQuestion) -> bool | None:
-    """Return whether the unit leads its bloc; None for people and before adoption."""
+    """Return whether the unit has its bloc's top score; None for other nominees, or before scores are adopted."""
     unit_id = evidence_query.subject.unit_id
     found = select(RoundRow.state).where(RoundRow.id == evidence_query.round_id)
     round_ = session.scalar(found) if evidence_query.subject.id == unit_id else None

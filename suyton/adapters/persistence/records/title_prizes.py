@@ -38,7 +38,7 @@ def read_same_day_prizes(
 
 
 def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dict[str, tuple[str, ...]]:
-    """Map the nominations on these titles to the awards of their nominees' other titles that may be signed by hand."""
+    """Map each title nomination on these decisions to the award ids of its nominee's other titles on printed drafts."""
     sheets = select(DecisionPrintRow.decision_id).where(DecisionPrintRow.shows_version)
     drafts = select(DecisionRow.state).filter_by(stage=DecisionStage.IN_SIGNING, kind=DecisionKind.GRANT)
     printed = session.scalars(drafts.where(DecisionRow.id.in_(sheets))).all() if decisions else ()

@@ -27,6 +27,8 @@ class ProvinceRow(Base):
 
 
 class OwnPapersRow(Base):
+    """A province's settings for its official documents."""
+
     __tablename__ = "own_papers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
@@ -34,6 +36,8 @@ class OwnPapersRow(Base):
 
 
 class HandoverRow(Base):
+    """A handover of dossiers to the historical archive."""
+
     __tablename__ = "handovers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)

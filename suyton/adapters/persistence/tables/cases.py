@@ -59,7 +59,7 @@ class CaseRow(StateRow):
 
     @hybrid_property
     def needs_derivation(self) -> bool:
-        """Tell whether anything but this version derived the columns from the present state."""
+        """Whether the derived columns are stale: computed from an older revision, or by another version."""
         return self.drawn_revision != self.revision or self.derived_by != f"{VERSION}:{self.revision}"
 
     @needs_derivation.inplace.expression
@@ -221,7 +221,7 @@ class ExcessRow(Base):
 
 
 class ExcessYearRow(Base):
-    """How recent a year's rows in ``excesses`` are."""
+    """The audit log position and version up to which a year's cached ``excesses`` rows are current."""
 
     __tablename__ = "excess_years"
 

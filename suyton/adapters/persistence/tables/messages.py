@@ -11,7 +11,7 @@ from suyton.domain.signals import NominationWithdrawn
 
 
 class MessageRow(Base):
-    """A message that its receiver has yet to take, or the trace of one that it refused. A taken one is deleted."""
+    """A pending message between cases, or a refused one without its content. Consumed messages are deleted."""
 
     __tablename__ = "messages"
     __table_args__ = (

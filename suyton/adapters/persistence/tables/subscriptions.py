@@ -43,7 +43,7 @@ class UnsentEventRow(Base):
 
 
 class PortalBacklogRow(Base):
-    """A dossier whose updates after ``place`` the public-service portal has not accepted."""
+    """A dossier whose updates after audit log position ``place`` the public-service portal has not accepted."""
 
     __tablename__ = "portal_untold"
 

@@ -1,4 +1,4 @@
-"""The schema of the first release, with the guards that keep the book from being changed."""
+"""Create the schema of the first release, with the triggers that make the audit log append-only."""
 
 from functools import partial
 from typing import Any
@@ -15,7 +15,7 @@ depends_on = None
 
 
 def columns(kind: Any, *names: str, of: str = "", key: bool = False, **more: Any) -> list[SchemaItem]:
-    """Columns of one type, to be filled unless ``nullable``; ``of`` is the table of their parent."""
+    """Build columns of one type, NOT NULL unless ``nullable``; ``of`` names the table that they reference."""
     parent = [sa.ForeignKey(f"{of}.id", ondelete="CASCADE")] if of else []
     more = {"nullable": False, "primary_key": key} | more
     return [sa.Column(name, kind, *parent, **more) for name in names]
@@ -34,22 +34,21 @@ counted = partial(columns, sa.BigInteger().with_variant(sa.Integer(), "sqlite"),
 
 
 def unique(*names: str) -> list[SchemaItem]:
-    """A constraint over several columns."""
+    """Build a unique constraint over these columns."""
     return [sa.UniqueConstraint(*names)]
 
 
 def index(*names: str, name: str | None = None, **more: Any) -> list[SchemaItem]:
-    """An index, named by the convention of the tables unless ``name`` is given."""
+    """Build an index, named by the naming convention unless ``name`` is given."""
     return [sa.Index(name, *names, **more)]
 
 
 def where(condition: str) -> dict[str, Any]:
-    """What limits an index to some rows."""
+    """Build the keyword arguments for a partial index with this condition."""
     return dict.fromkeys(("sqlite_where", "postgresql_where"), sa.text(condition))
 
 
 def table(name: str, *items: list[SchemaItem], **more: Any) -> None:
-    """Make a table."""
     op.create_table(name, *(one for several in items for one in several), **more)
 
 
@@ -186,7 +185,7 @@ APPEND_ONLY = "audit entries are append-only"
 
 
 def forbid_changes_of_the_book() -> None:
-    """Refuse UPDATE and DELETE (and TRUNCATE where there is one) whoever asks."""
+    """Create triggers that reject UPDATE, DELETE and (on PostgreSQL) TRUNCATE of audit entries."""
     if op.get_bind().dialect.name == "sqlite":
         for act in ("UPDATE", "DELETE"):
             op.execute(

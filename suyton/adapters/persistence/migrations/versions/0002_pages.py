@@ -1,4 +1,4 @@
-"""What pages ask of cases, as columns that ``migrate`` draws afterwards, and what people keep."""
+"""Add derived columns for index pages, which ``migrate`` backfills, and tables for per-user data."""
 
 import logging
 from typing import Any
@@ -21,14 +21,14 @@ COUNTED = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 
 
 def add(table: str, kind: Any, *names: str, default: Any = "") -> None:
-    """Columns that a service of the version before may leave out when it writes."""
+    """Add columns that are nullable or have a default, so that the previous version can still insert rows."""
     for name in names:
         needed = {} if default is None else {"nullable": False, "server_default": default}
         op.add_column(table, sa.Column(name, kind, **needed))
 
 
 def index(table: str, *columns: str, name: str | None = None, only: str = "") -> None:
-    """An index, of some rows alone where ``only`` says which."""
+    """Create an index; a partial one if ``only`` gives a condition."""
     where: dict[str, Any] = {}
     if only:
         where = dict.fromkeys(("sqlite_where", "postgresql_where"), sa.text(only))
@@ -36,7 +36,7 @@ def index(table: str, *columns: str, name: str | None = None, only: str = "") ->
 
 
 def table(name: str, keys: str, /, *constraints: Any, **columns: Any) -> None:
-    """A table that keeps something for each account; none of its columns may be empty."""
+    """Create a table of per-account data, with all columns NOT NULL."""
     columns = {"account_id": sa.Text(), **columns}
     items = (
         sa.Column(column, kind, primary_key=column in keys.split(), nullable=False) for column, kind in columns.items()
@@ -91,7 +91,7 @@ def upgrade() -> None:
 
 
 def keep_for_people() -> None:
-    """Kept links, notices seen, acts on many cases at once, papers read and forms not sent yet."""
+    """Create the tables for bookmarks, seen notices, bulk acts, read drafts and form drafts."""
     text = sa.Text()
     one_each = sa.UniqueConstraint("account_id", "address")
     table("kept_links", "id", one_each, id=COUNTED, name=text, address=text)
@@ -109,7 +109,7 @@ SORT = ("year", "bloc_id", "unit_id", "award_id", "kind", "subject_kind", "stage
 
 
 def keep_count() -> None:
-    """Count nominations by their sort, and go on counting whenever one is written."""
+    """Create and fill ``nomination_counts``, with the triggers that keep it up to date."""
     kinds: list[Any] = [sa.Integer(), *[sa.Text()] * 3, *[sa.String(40)] * 3]
     op.create_table(
         "nomination_counts",
@@ -146,7 +146,7 @@ def keep_count() -> None:
 
 
 def index_words() -> None:
-    """Find a word in the middle of a text without reading every row, where PostgreSQL can.
+    """Index the search texts for substring search, if PostgreSQL has the extension for it.
 
     The extension comes with PostgreSQL, but some installations leave it out.
     """

@@ -1,4 +1,4 @@
-"""What each walk over the whole book came to."""
+"""Store the result of each verification of the whole audit log."""
 
 import sqlalchemy as sa
 from alembic import op

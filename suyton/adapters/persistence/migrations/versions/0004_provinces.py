@@ -1,4 +1,4 @@
-"""To which province a unit, a sitting and a decision belong, and in which years a unit to a bloc."""
+"""Add the province of units, sittings and decisions, and the table of each bloc's members by year."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -28,7 +28,7 @@ def upgrade() -> None:
 
 
 def settle_units(connection: sa.Connection, members: sa.Table) -> None:
-    """A unit belongs where its blocs are; one without a bloc to the first province."""
+    """Set each unit's province to that of its blocs, or to the first province if it has no bloc."""
     units, blocs, years, provinces = (
         sa.table("units", sa.column("id"), sa.column("province_id")),
         sa.table("blocs", sa.column("id"), sa.column("province_id")),

@@ -1,4 +1,4 @@
-"""How large is what people hand in."""
+"""Store the size of each upload."""
 
 import sqlalchemy as sa
 from alembic import op

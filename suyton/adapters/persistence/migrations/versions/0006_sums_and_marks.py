@@ -1,4 +1,4 @@
-"""Entries seal what is kept of their subject, and checks of the book leave marks in it."""
+"""Add state hashes to audit entries, and a table of the chain heads that each verification saw."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Which file somebody read at the signing desk, to the byte."""
+"""Store the hash of the file that a user read on the signing page."""
 
 import sqlalchemy as sa
 from alembic import op

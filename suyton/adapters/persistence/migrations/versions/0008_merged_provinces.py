@@ -1,4 +1,4 @@
-"""Into which province another was merged, and from which day on."""
+"""Store the successor and merger date of a merged province."""
 
 import sqlalchemy as sa
 from alembic import op

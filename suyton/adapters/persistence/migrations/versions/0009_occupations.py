@@ -1,4 +1,4 @@
-"""What honoured people do, and lists by the day of the decision: both for the yearly figures."""
+"""Add nominees' occupations and an index on the decision date, both for the yearly statistics."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Thematic movements of a province."""
+"""Add the table of emulation movements."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""When a sign-in or a token was last used, and which tokens only read."""
+"""Store when each session or token was last used, and which tokens are read-only."""
 
 import sqlalchemy as sa
 from alembic import op

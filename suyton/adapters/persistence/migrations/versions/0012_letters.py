@@ -1,4 +1,4 @@
-"""Who wants letters, and what they were written."""
+"""Add the tables of e-mail preferences and sent e-mails."""
 
 import sqlalchemy as sa
 from alembic import op

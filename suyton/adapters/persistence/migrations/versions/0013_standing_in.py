@@ -1,4 +1,4 @@
-"""For whom somebody holds an office while that person is absent, and whom providers know."""
+"""Store whom a substitute's appointment replaces, and accounts' single sign-on identities."""
 
 import sqlalchemy as sa
 from alembic import op

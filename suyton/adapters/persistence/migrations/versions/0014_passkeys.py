@@ -1,4 +1,4 @@
-"""Keys by which people prove who they are, besides a password."""
+"""Add the table of passkeys, and each session's passkey challenge and status."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Who read of somebody's disciplinary measures, and on which days."""
+"""Log who read a subject's disciplinary measures, and on which days."""
 
 import sqlalchemy as sa
 from alembic import op

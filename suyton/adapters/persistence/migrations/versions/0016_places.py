@@ -1,4 +1,4 @@
-"""Every entry gets a place in one order over the whole book."""
+"""Give every audit entry a position in the global order of the audit log."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""What entries tell of people is sealed apart, so that it can be destroyed and nothing else."""
+"""Hash an audit entry's personal data separately, so that it can be erased without breaking the chain."""
 
 import sqlalchemy as sa
 from alembic import op

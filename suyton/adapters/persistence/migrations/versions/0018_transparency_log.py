@@ -1,4 +1,4 @@
-"""The transparency log keeps what its full tiles come to, and what it has signed."""
+"""Add the tables of the transparency log's tile hashes and signed checkpoints."""
 
 import sqlalchemy as sa
 from alembic import op

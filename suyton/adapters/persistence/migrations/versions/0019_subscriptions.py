@@ -1,4 +1,4 @@
-"""Subscriptions to what happens, and the events that did not arrive."""
+"""Add the tables of webhook subscriptions and undelivered events."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Which other system told a fact, and for what alone a token may be used."""
+"""Store which external system reported a fact, and the purpose to which a token is restricted."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""How each nomination stood at the end of each day, so that lists answer for days that are past.
+"""Store each nomination's index columns at the end of each day, so that index pages can show past days.
 
 The days before this migration are read from the book afterwards, see ``suyton/adapters/persistence/queries/as_of.py``.
 """

@@ -1,4 +1,4 @@
-"""What each province says itself of its papers."""
+"""Store each province's settings for its official documents."""
 
 import sqlalchemy as sa
 from alembic import op

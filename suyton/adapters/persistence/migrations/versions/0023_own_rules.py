@@ -1,4 +1,4 @@
-"""What provinces set for themselves, and every edition of the rules laid open for reading."""
+"""Store provinces' own rules, and a readable description of every edition of the rules."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""People choose which letters they get when, and a province for which offices a key is needed."""
+"""Store how often users want e-mail on each topic, and which roles require a passkey in a province."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Rounds, sittings, decisions and movements whole, as they stood at the end of each day.
+"""Store end-of-day snapshots of rounds, sittings, decisions and movements.
 
 Of the days before this migration only the last on which something was done to each is known.
 """

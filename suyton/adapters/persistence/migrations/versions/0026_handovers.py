@@ -1,4 +1,4 @@
-"""What the historical archive has taken."""
+"""Record the handovers of dossiers to the historical archive."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""What signs webhooks is kept apart from their subscription, and dossiers wait that the portal refused."""
+"""Store webhook signing keys in their own column, and add the backlog of updates that the portal rejected."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,5 +1,4 @@
-"""Units have a kind, records follow a person to the next unit, and names are drawn anew to be found
-and sorted."""
+"""Add units' kinds and links between a person's records, and mark the search and sort columns for backfilling."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""The register knows when it was backed up, so that an alert can tell."""
+"""Record when each backup was taken, so that an alert can report an overdue one."""
 
 import sqlalchemy as sa
 from alembic import op

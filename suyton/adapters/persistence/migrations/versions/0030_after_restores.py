@@ -1,5 +1,4 @@
-"""Places go on past all that were given before a restore, and a night's check names files that should
-be gone."""
+"""Record the audit log positions skipped after a restore, and destroyed files that a verification still found."""
 
 import sqlalchemy as sa
 from alembic import op

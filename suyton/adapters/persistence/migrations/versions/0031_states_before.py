@@ -1,4 +1,4 @@
-"""The register keeps how a case was before its last act, so that the act can be taken back."""
+"""Store each case's state before its last act, so that the act can be undone."""
 
 import sqlalchemy as sa
 from alembic import op

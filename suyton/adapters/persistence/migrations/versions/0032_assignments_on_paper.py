@@ -1,4 +1,4 @@
-"""An assignment that the Chairman signed on paper has that decision's number, day and scan."""
+"""Store the number, date and scan of a signing assignment that the Chairman signed on paper."""
 
 import sqlalchemy as sa
 from alembic import op

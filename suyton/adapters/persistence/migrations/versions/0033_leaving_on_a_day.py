@@ -1,4 +1,4 @@
-"""An account may close by itself on the day after its holder leaves."""
+"""Store the time at which an account closes automatically because its holder leaves."""
 
 import sqlalchemy as sa
 from alembic import op

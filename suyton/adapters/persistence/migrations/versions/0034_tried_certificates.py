@@ -1,4 +1,4 @@
-"""It is kept whether a certificate has been tried on a test page."""
+"""Store when a certificate was used to sign a test page."""
 
 import sqlalchemy as sa
 from alembic import op

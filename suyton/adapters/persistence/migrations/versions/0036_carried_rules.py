@@ -1,4 +1,4 @@
-"""The rules that cases name by their sum."""
+"""Store the rules that Temporal payloads refer to by hash."""
 
 import sqlalchemy as sa
 from alembic import op

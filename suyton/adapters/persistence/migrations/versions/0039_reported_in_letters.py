@@ -1,4 +1,4 @@
-"""A letter records which tasks and notices it has reported."""
+"""Store which tasks and notices each e-mail has reported."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""The nightly check keeps the violations of invariants, and reads notices by their case."""
+"""Store the invariant violations that the nightly check finds, and index notices by their case."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Corrections to the reading of a unit's lists are saved for its next list."""
+"""Store users' corrections to how a unit's spreadsheets are parsed, for reuse in its next import."""
 
 import sqlalchemy as sa
 from alembic import op

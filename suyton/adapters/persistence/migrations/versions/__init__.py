@@ -1,1 +1,1 @@
-"""One file for each step of the schema."""
+"""One Alembic migration per file."""
