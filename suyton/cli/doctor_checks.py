@@ -225,7 +225,7 @@ class ServiceChecks(ExitStack):
         settings = self._read_running_settings()
         local = () if self._is_embedded else (f"http://{_bracket_ipv6(settings.api_host)}:{settings.api_port}",)
         urls = [f"{one}/health/ready" for one in dict.fromkeys((*local, settings.public_url))]
-        problems = next((found for url in urls if (found := _ask_for_problems(url)) is not None), None)
+        problems = next((found for url in urls if (found := _fetch_readiness_problems(url)) is not None), None)
         if problems is None:
             yield _build_diagnosis(Severity.UNCHECKED, "api_away", urls)
             return
@@ -319,7 +319,7 @@ def _choose_advice(found: CaseGap) -> str:
     return "workflows_silent" if found.gap in {Gap.SILENT, Gap.BUSY} else "workflows_ahead"
 
 
-def _ask_for_problems(url: str) -> Mapping[str, str] | None:
+def _fetch_readiness_problems(url: str) -> Mapping[str, str] | None:
     """Return the messages of a readiness response by their code, or None if the API does not answer there."""
     headers, authorities = {"Accept-Language": get_console_language()}, ssl.create_default_context()
     with suppress(httpx.HTTPError, httpx.InvalidURL, ValueError, LookupError, TypeError):

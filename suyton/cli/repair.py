@@ -111,19 +111,19 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         repairs = WorkflowRepairer(client, database, load_and_store_rulebooks(settings, database))
         try:
             repairing = partial(repair_cases, trust_database=trust_database)
-            report = await (_only_look if dry_run else repairing)(database, repairs)
+            report = await (_report_without_repairing if dry_run else repairing)(database, repairs)
         except WorkflowFailureError as error:
             raise CannotStart(format_console_message("condition.worker_away")) from error
     sys.stdout.writelines(f"{line}\n" for line in format_repair_report(report, dry_run=dry_run))
     return int(bool(report.remaining or report.keyless_ballots))
 
 
-async def _only_look(database: Database, repairs: WorkflowRepairer) -> RepairReport:
+async def _report_without_repairing(database: Database, repairs: WorkflowRepairer) -> RepairReport:
     found = (
         *await repairs.list_out_of_sync_cases(),
         *await asyncio.to_thread(list_pending_messages_and_counts, database),
     )
-    found += await asyncio.to_thread(find_stranding_lists, database)
+    found += await asyncio.to_thread(find_lists_with_missing_messages, database)
     return RepairReport(found, found, keyless_ballots=await repairs.list_ballots_without_key())
 
 
@@ -133,15 +133,17 @@ async def repair_cases(
     """Repair the workflows, then store the messages to nominations that a worker of an earlier release left unsent."""
     report = await repair_all(database, repairs, trust_database=trust_database)
     # After the urgent part: this reads every case.
-    if report.remaining or not (stranding := await asyncio.to_thread(find_stranding_lists, database, settling)):
+    if report.remaining or not (
+        stranding := await asyncio.to_thread(find_lists_with_missing_messages, database, settling)
+    ):
         return report
     await asyncio.to_thread(database.upgrades.store_unsent_messages_of, [one.chain for one in stranding])
     remaining = await wait_for_pending_messages_and_counts(database, repairs)
-    remaining += await asyncio.to_thread(find_stranding_lists, database, settling)
+    remaining += await asyncio.to_thread(find_lists_with_missing_messages, database, settling)
     return replace(report, found=(*report.found, *stranding), remaining=remaining)
 
 
-def find_stranding_lists(database: Database, settling: timedelta = SETTLING_TIME) -> tuple[CaseGap, ...]:
+def find_lists_with_missing_messages(database: Database, settling: timedelta = SETTLING_TIME) -> tuple[CaseGap, ...]:
     """List the rounds, sittings and decisions that finished with a nomination but stored no message to tell it."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
     senders -= {one.sender for one in database.messages.list_backlogs()}

@@ -59,7 +59,7 @@ _STATEMENTS = {
     Invariant.ONE_SOURCE: (
         "A case, its nominee's record and its decisions agree on whether the award stands, and on its number, date, name and kind of nominee. A case agrees with the count of its bloc. A unit is not nominated as a collective within itself."
     ),
-    Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
+    Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper has the same content as the signed printout."),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
     Invariant.ONCE_ONLY: (
         "On all their records together, nobody has two awards for one achievement or one year's merit, two from one "

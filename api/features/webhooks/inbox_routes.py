@@ -93,7 +93,8 @@ def _build_cloud_event_models() -> Iterator[type[IncomingEvent]]:
 if TYPE_CHECKING:
     AnyEvent = IncomingEvent
 else:
-    AnyEvent = Annotated[Union[tuple(_build_cloud_event_models())], Field(discriminator="type")]  # noqa: UP007
+    # The title is released: a client generator may name a type after it.
+    AnyEvent = Annotated[Union[tuple(_build_cloud_event_models())], Field(discriminator="type", title="Told")]  # noqa: UP007
 
 router = APIRouter(prefix="/inbox", tags=["inbox"], route_class=JsonRoute)
 

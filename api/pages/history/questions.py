@@ -54,8 +54,6 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
 _QUESTION_PARTICLE = re.compile(r"\b(kh[oô]ng|ch[uư]a)\W*$", re.IGNORECASE)
 """At the end, these words only make a sentence a question. Elsewhere they negate it."""
 
-_SHORTEST_AWARD_NAMES = {"provincial_emulation_flag": ("flag",), "provincial_certificate_of_merit": ("certificate",)}
-
 DATE_PARAMS = ("since", "until", "before")
 
 
@@ -233,7 +231,7 @@ def _map_search_terms_by_filter(ctx: PageContext) -> Mapping[str, Names]:
                 full,
                 ctx.get_label("award_short", award_id),
                 *ALIASES_BY_CODE.get(award_id, ()),
-                *_SHORTEST_AWARD_NAMES.get(award_id, ()),
+                *(ctx.container.wording.get_label(language, "award_asked", award_id) for language in LANGUAGES),
             )
         ],
         "act": [

@@ -100,7 +100,7 @@ class ArchivedRulebooks:
     def _find_edition_with_own_rules(self, case: Nomination, edition_id: str) -> tuple[str, str]:
         """Return the id and hash of the edition of the same pack that has the case's own rules."""
         for own in (OwnRules(), *self._archive.list_province_rules(case.province_id)):
-            if self._loaded.gives_own_rules_of(own, case.pack_id):
+            if self._loaded.do_own_rules_match_edition(own, case.pack_id):
                 editions = self._apply_own_rules_cached(own).list_editions()
                 found = get_edition(editions, extract_pack_name(edition_id))
                 return found.id, found.sha256

@@ -39,7 +39,7 @@ BINDING_CITATION_PREFIXES = ("Luật ", "Nghị định ")
 """Citation prefixes of the laws and decrees that a province may not relax."""
 
 
-class AsksLess(DataFileFault):
+class RuleWeakerThanLaw(DataFileFault):
     """A province's rule at ``key`` is weaker than the provision ``law``."""
 
     def __init__(self, file: str, key: str, law: Provision, pack: Pack) -> None:
@@ -61,10 +61,10 @@ Papers = tuple[str, ...]
 
 
 def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
-    """Raise AsksLess if the province's overlay relaxes a rule of a law or decree."""
+    """Raise RuleWeakerThanLaw if the province's overlay relaxes a rule of a law or decree."""
     for path, ours in resolve_former_names(pack, overlay.provisions).items():
         if law := find_stricter_law(pack, path, ours.value):
-            raise AsksLess(overlay.file, path, law, pack)
+            raise RuleWeakerThanLaw(overlay.file, path, law, pack)
 
 
 def find_stricter_law(pack: Pack, path: str, own_value: object) -> Provision | None:

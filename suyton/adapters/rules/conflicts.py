@@ -61,18 +61,18 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             if provision.origin is not Origin.STATE:
                 found += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
         elif isinstance(value, CutOff):
-            found += _check_last_day(pack, rulebook, path, value)
+            found += _check_submission_deadline(pack, rulebook, path, value)
         if bloc_ids is not None:
             found += (
                 {"variant": "bloc_unknown", "bloc": one} for one in _list_blocs(path, value) if one not in bloc_ids
             )
         yield from (Conflict(path, tuple(facts.items())) for facts in found)
     for award in rulebook.awards:
-        if award.candidates is CandidateRule.ANY_MEMBER and _must_lead(award):
+        if award.candidates is CandidateRule.ANY_MEMBER and _requires_top_score(award):
             yield Conflict(f"award.{award.id}.candidates", (("variant", "must_lead"),))
 
 
-def _check_last_day(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff) -> Iterator[Facts]:
+def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff) -> Iterator[Facts]:
     def format_day(one: CutOff) -> str:
         return f"{one.day:02}/{one.month:02}"
 
@@ -96,7 +96,7 @@ def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
     return not last_day.years_later and last_day.month < EARLIEST_DEADLINE_MONTH and not has_own_season
 
 
-def _must_lead(award: AwardRule) -> bool:
+def _requires_top_score(award: AwardRule) -> bool:
     """Return whether the award begins in a bloc and always requires the bloc's top score."""
     grounds = [one.conditions for one in award.grounds if CommendationKind.MERIT in one.kinds] or [()]
     return award.begins_in_bloc and all(

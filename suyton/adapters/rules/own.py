@@ -15,7 +15,7 @@ from suyton.adapters.rules.allowances import build_allowance_table, check_allowa
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.checks import (
     NAMED_BY_PROVINCE,
-    AsksLess,
+    RuleWeakerThanLaw,
     Unfounded,
     check_overlay_not_weaker,
     check_pack_complete,
@@ -447,7 +447,7 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
 def convert_error_to_refusal(error: DataFileFault) -> errors.DomainError:
     award = extract_award_id(error.key)
     rule = error.key.rpartition(".")[2]
-    if isinstance(error, AsksLess):
+    if isinstance(error, RuleWeakerThanLaw):
         law = describe_provision(error.key, error.law)
         provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
         return errors.RuleBelowLaw(source=law.source, provision=provision, award=award)

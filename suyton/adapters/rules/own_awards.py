@@ -76,7 +76,7 @@ def _check_award_fields(award: OwnAward, paper_kinds: Collection[str]) -> None:
         "conditions": {*award.conditions} <= {*OWN_AWARD_CONDITIONS}
         and (Measure.FOREIGNER not in award.conditions or {*award.subjects} == {SubjectKind.INDIVIDUAL}),
         "dossier": is_choice(award.dossier, paper_kinds),
-        "prize_multiple": not award.prize_multiple or _is_multiple(award.prize_multiple),
+        "prize_multiple": not award.prize_multiple or _is_wage_multiple(award.prize_multiple),
         "prize_vnd": not award.prize_vnd or (not award.prize_multiple and _parse_vnd(award.prize_vnd) > 0),
     }
     for field, is_valid in is_valid_by_field.items():
@@ -86,7 +86,7 @@ def _check_award_fields(award: OwnAward, paper_kinds: Collection[str]) -> None:
             raise refusal
 
 
-def _is_multiple(text: str) -> bool:
+def _is_wage_multiple(text: str) -> bool:
     return bool(re.fullmatch(WAGE_MULTIPLE_PATTERN, text, re.ASCII) and text.strip("0.,"))
 
 

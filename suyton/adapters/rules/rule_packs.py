@@ -91,7 +91,7 @@ class RulePacks:
         packs, rejected_rules = zip(*map(apply_to_pack, self._packs, self._state), strict=True)
         return RulePacks(packs, self.calendar.apply_day_overrides(own.days), self._state, rejected_rules)
 
-    def gives_own_rules_of(self, own: OwnRules, edition_id: str) -> bool:
+    def do_own_rules_match_edition(self, own: OwnRules, edition_id: str) -> bool:
         """Return whether applying the province's rules ``own`` to that edition's pack reproduces the edition."""
         paper_kinds = list_known_paper_kinds(self._packs) if own.awards else ()
         for pack, national_pack in zip(self._packs, self._state, strict=True):

@@ -146,7 +146,7 @@ def list_parent_acts(
                 yield ParentAct(act, author)
 
 
-def verify_parent_had_say(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
+def verify_parent_act_authorised(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
     """Check that the author's unit was above the unit it acted for at the time, and was not in the same round."""
     act, author = found.act, found.author
     did = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"

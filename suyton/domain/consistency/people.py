@@ -65,7 +65,7 @@ def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violatio
         yield Violation(Invariant.NOTHING_UNSEEN, case.chain, detail, remedies.REVIEW)
 
 
-def build_unasked_renaming_violation(case: Nomination) -> Violation:
+def build_renaming_without_warning_violation(case: Nomination) -> Violation:
     detail = "it was corrected without a warning that another record of its unit has the new name"
     return Violation(Invariant.NOTHING_UNSEEN, case.chain, detail, remedies.REVIEW)
 

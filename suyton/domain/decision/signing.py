@@ -216,9 +216,6 @@ class OpenedPaper:
     sha256: str = ""
     """SHA-256 hash of the file that was read."""
 
-    def is_content_unchanged(self, decision: Decision) -> bool:
-        return self.words == hash_decision_content(decision)
-
     def check_same_file_as_read(self, prepared: Decision) -> None:
         """Raise ReadOtherwise unless the file to be signed is exactly the file that was read.
 

@@ -69,7 +69,9 @@ class FormDrafts(Queries):
             values = dataclass_to_columns(draft, FormDraftRow)
             if not insert_if_absent(session, FormDraftRow, **values):
                 of_form = {name: values.pop(name) for name in ("account_id", "place", "act")}
-                replacing = update(FormDraftRow).filter_by(**of_form).where(_is_known_to(edit)).values(**values)
+                replacing = (
+                    update(FormDraftRow).filter_by(**of_form).where(_match_drafts_seen_by_tab(edit)).values(**values)
+                )
                 if session.execute(replacing.returning(FormDraftRow.act)).first() is None:
                     return False
             own = FormDraftRow.account_id == draft.account_id
@@ -81,13 +83,13 @@ class FormDrafts(Queries):
     def has_newer_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit) -> bool:
         newer = select(FormDraftRow.act).filter_by(account_id=account_id, place=page_url, act=act)
         with self._transactions.open_read_session() as session:
-            return session.scalar(newer.where(~_is_known_to(edit))) is not None
+            return session.scalar(newer.where(~_match_drafts_seen_by_tab(edit))) is not None
 
     def delete_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit | None = None) -> None:
         """Delete a draft, unless it is newer than `edit`."""
         of_form = {"account_id": account_id, "place": page_url, "act": act}
         with self._transactions.open_write_session() as session:
-            session.execute(delete(FormDraftRow).filter_by(**of_form).where(_is_known_to(edit)))
+            session.execute(delete(FormDraftRow).filter_by(**of_form).where(_match_drafts_seen_by_tab(edit)))
 
     def list_drafts(self, account_id: str, now: datetime, page_url: str = "") -> tuple[FormDraft, ...]:
         """List a person's drafts on one page, or all of them, the latest first."""
@@ -99,7 +101,7 @@ class FormDrafts(Queries):
         return self._list_as_dataclasses(FormDraft, query.order_by(FormDraftRow.saved_at.desc()))
 
 
-def _is_known_to(edit: DraftEdit | None) -> ColumnElement[bool]:
+def _match_drafts_seen_by_tab(edit: DraftEdit | None) -> ColumnElement[bool]:
     if edit is None:
         return true()
     return or_(

@@ -109,7 +109,7 @@ class AllowanceReader:
             claims = {key: one for key, one in (stored | self._pending).items() if one.award_id in awards}
             in_scope = [*filter(pool.includes, claims.values())]
             size = pool.allowance.compute_size(self._count_base(pool, in_scope))
-            outside = len(self._list_places_taken_outside(pool))
+            outside = len(self._list_outside_award_times(pool))
             holders = {key for key, one in claims.items() if pool.is_held_by(one)}
             earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
             if outside + len(holders) > size:
@@ -142,7 +142,7 @@ class AllowanceReader:
     def _was_excess_when_decided(self, excess: Excess) -> bool:
         case, use = excess.case, excess.use
         is_granted = case.stage is not NominationStage.IN_SIGNING
-        earlier = sum(is_granted and at < case.stage_since for at in self._list_places_taken_outside(use.pool))
+        earlier = sum(is_granted and at < case.stage_since for at in self._list_outside_award_times(use.pool))
         return case.id in replace(use, taken_outside=earlier).excess_ids
 
     @cached_property
@@ -213,10 +213,11 @@ class AllowanceReader:
             )
             for record, fact in self._session.execute(honours.where(award.in_(ids_by_name)))
             if fact.id not in copy_ids and not fact.content.get("cancelled")
-            if ids_by_name[fact.content["award_id"]] not in of_units or self._is_units_own(record.unit_id, fact.content)
+            if ids_by_name[fact.content["award_id"]] not in of_units
+            or self._was_awarded_by_unit(record.unit_id, fact.content)
         ]
 
-    def _is_units_own(self, unit_id: str, honour: Mapping[str, Any]) -> bool:
+    def _was_awarded_by_unit(self, unit_id: str, honour: Mapping[str, Any]) -> bool:
         """Return whether a unit gave this award itself. A trade union or a ward gives awards of the same name."""
         body = honour.get("decided_by")
         return not body or (
@@ -227,7 +228,7 @@ class AllowanceReader:
     def _units(self) -> UnitHistories:
         return read_unit_histories(self._session)
 
-    def _list_places_taken_outside(self, pool: Pool) -> list[datetime]:
+    def _list_outside_award_times(self, pool: Pool) -> list[datetime]:
         """List when each award that uses the pool without a nomination was recorded; none if a ground is exempt."""
         rule = pool.allowance
         if pool not in self._outside:

@@ -73,7 +73,7 @@ def compute_excesses(session: Session, *where: ColumnElement[bool]) -> dict[str,
 def match_outdated_cases(session: Session, year: int) -> ColumnElement[bool]:
     """Build the SQL condition for the year's cases whose cached excess may be out of date."""
     stored = session.get(ExcessYearRow, year)
-    is_usable = stored is not None and stored.basis == _read_basis(session)
+    is_usable = stored is not None and stored.basis == _read_cache_version(session)
     changed = _match_cases_affected_after(session, stored.position) if stored and is_usable else true()
     return and_(NominationRow.year == year, changed)
 
@@ -83,7 +83,7 @@ def match_current_rows(year: int, outdated: ColumnElement[bool]) -> ColumnElemen
     return and_(ExcessRow.year == year, ExcessRow.nomination_id.not_in(select(NominationRow.id).where(outdated)))
 
 
-def _read_basis(session: Session) -> str:
+def _read_cache_version(session: Session) -> str:
     return f"{VERSION}:{session.scalar(select(func.count()).select_from(RulebookRow))}"
 
 
@@ -170,7 +170,7 @@ class Excesses(Queries):
             before = session.get(ExcessYearRow, year)
             was = {"position": before.position, "basis": before.basis} if before else None
             position = session.scalar(select(func.max(AuditPositionRow.place))) or 0
-            now = {"position": position, "basis": _read_basis(session)}
+            now = {"position": position, "basis": _read_cache_version(session)}
             if was == now:
                 return
             outdated = match_outdated_cases(session, year)

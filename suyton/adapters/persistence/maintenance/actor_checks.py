@@ -34,7 +34,7 @@ def find_actor_violations(session: Session, now: datetime) -> Iterator[Violation
     yield from _find_drafts_by_signers_substitute(session)
     if changes := _read_unit_changes(session):
         yield from actors.verify_no_role_gained(read_unit_histories(session), changes, _read_appointments(session))
-        yield from _find_parent_acts_without_say(session)
+        yield from _find_unauthorised_parent_acts(session)
 
 
 def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
@@ -108,7 +108,7 @@ def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[Pare
     return [*actors.list_parent_acts(read_unit_histories(session), changes, _read_appointments(session), acts)]
 
 
-def _find_parent_acts_without_say(session: Session) -> Iterator[Violation]:
+def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
     if not (found := find_parent_acts(session)):
         return
     in_rounds = select("nomination:" + NominationRow.id, "round:" + NominationRow.round_id).where(
@@ -121,7 +121,7 @@ def _find_parent_acts_without_say(session: Session) -> Iterator[Violation]:
     members = {one.chain: [line.unit_id for line in one.scores] for one in states}
     for parent_act in found:
         chain = parent_act.act.chain
-        yield from actors.verify_parent_had_say(parent_act, members.get(rounds.get(chain, chain), ()))
+        yield from actors.verify_parent_act_authorised(parent_act, members.get(rounds.get(chain, chain), ()))
 
 
 def _read_unit_changes(session: Session) -> Sequence[UnitChange]:

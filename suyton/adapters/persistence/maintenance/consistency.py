@@ -341,7 +341,7 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
     yield from find_input_violations(session, cases)
     yield from people_consistency.find_award_violations(session, cases)
-    yield from people_consistency.find_unasked_renamings(session, cases)
+    yield from people_consistency.find_renamings_without_warning(session, cases)
     yield from find_initiatives_counted_twice(session, cases)
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_nominee_name_on_record(case, names)

@@ -29,7 +29,7 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
     entries = defaultdict(list)
     for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):
         entries[entry.chain].append(entry)
-    yield from _find_units_within_themselves(session, cases.values())
+    yield from _find_units_nominated_as_own_part(session, cases.values())
     launches = _read_movement_launches(session)
     for chain, case in cases.items():
         proposed_at = case.proposed_at or case.stage_since
@@ -46,7 +46,7 @@ def find_input_violations(session: Session, page: Iterable[Nomination]) -> Itera
     yield from (one for one in nominations.find_scans_used_for_two_answers(answers) if one.subject in cases)
 
 
-def _find_units_within_themselves(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+def _find_units_nominated_as_own_part(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     within = [
         one for one in cases if one.subject_kind not in NON_UNIT_SUBJECT_KINDS and one.honoured_id != one.record_unit_id
     ]

@@ -55,7 +55,7 @@ def find_award_violations(session: Session, cases: Iterable[Nomination]) -> Iter
             yield from people.verify_doubts_recorded(check, award)
 
 
-def find_unasked_renamings(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     """Find the corrections that gave a nominee, without a warning, the name of somebody who was on record before."""
     awarded = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
     corrections = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
@@ -72,7 +72,7 @@ def find_unasked_renamings(session: Session, cases: Iterable[Nomination]) -> Ite
         files = read_subject_files(session, others[case.id], at)
         proposed = read_cases_of_people(session, [one.linked for one in files], NominationRow.proposed_at < at)
         if any(proposed) or any(one.facts for one in files):
-            yield people.build_unasked_renaming_violation(case)
+            yield people.build_renaming_without_warning_violation(case)
 
 
 def find_prizes_paid_twice(session: Session, issued: Iterable[Decision]) -> Iterator[Violation]:

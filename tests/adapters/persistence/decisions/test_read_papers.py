@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ReadOtherwise
 from suyton.domain.nomination.procedure import NominationStage
@@ -17,36 +18,36 @@ FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64
 
 
 def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(database):
-    read_papers = database.read_drafts
-    assert read_papers.find_read_status(SIGNER, [DRAFT.id]) == {}
-    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
-    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
-    assert read_papers.find_read_status(SIGNER, [DRAFT.id, "d-gone"])[DRAFT.id].is_content_unchanged(
+    read_drafts = database.read_drafts
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id]) == {}
+    read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id, "d-gone"])[DRAFT.id].words == hash_decision_content(
         replace(DRAFT, revision=7)
     )
-    assert read_papers.find_read_status("chu-tich", [DRAFT.id]) == {}
+    assert read_drafts.find_read_status("chu-tich", [DRAFT.id]) == {}
     shorter = replace(DRAFT, recipients=DRAFT.recipients[1:])
-    assert not read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
-    read_papers.record_paper_read(SIGNER, shorter, SECOND_HASH)
-    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(shorter)
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words != hash_decision_content(shorter)
+    read_drafts.record_paper_read(SIGNER, shorter, SECOND_HASH)
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words == hash_decision_content(shorter)
 
 
 def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
-    read_papers = database.read_drafts
-    read_papers.set_left_for_later(SIGNER, DRAFT.id, True)
-    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
-    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
-    read_papers.set_left_for_later(SIGNER, DRAFT.id, False)
-    assert not read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
+    read_drafts = database.read_drafts
+    read_drafts.set_left_for_later(SIGNER, DRAFT.id, True)
+    read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
+    read_drafts.set_left_for_later(SIGNER, DRAFT.id, False)
+    assert not read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_left
 
 
 def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
-    read_papers, rendered = database.read_drafts, DocumentReference(SECOND_HASH, 9, "application/pdf")
-    read_papers.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
-    read_papers.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
-    assert read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].is_content_unchanged(DRAFT)
-    read_papers.record_api_download(SIGNER, DRAFT.id, THIRD_HASH)
-    fetched = read_papers.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id]
-    assert not fetched.is_content_unchanged(DRAFT)
+    read_drafts, rendered = database.read_drafts, DocumentReference(SECOND_HASH, 9, "application/pdf")
+    read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
+    read_drafts.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
+    assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words == hash_decision_content(DRAFT)
+    read_drafts.record_api_download(SIGNER, DRAFT.id, THIRD_HASH)
+    fetched = read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id]
+    assert fetched.words != hash_decision_content(DRAFT)
     with pytest.raises(ReadOtherwise):
         fetched.check_same_file_as_read(replace(DRAFT, paper=rendered))

@@ -178,13 +178,13 @@ def upgrade() -> None:
         text("batch_id", of="signing_batches", key=True), number("position", key=True),
         text("decision_id"), code("standing"), text("error"), json("facts"))
     # fmt: on
-    forbid_changes_of_the_book()
+    make_audit_log_append_only()
 
 
 APPEND_ONLY = "audit entries are append-only"
 
 
-def forbid_changes_of_the_book() -> None:
+def make_audit_log_append_only() -> None:
     """Create triggers that reject UPDATE, DELETE and (on PostgreSQL) TRUNCATE of audit entries."""
     if op.get_bind().dialect.name == "sqlite":
         for act in ("UPDATE", "DELETE"):

@@ -86,11 +86,11 @@ def upgrade() -> None:
     for_another = "on_behalf_of NOT IN ('', scope_id, account_id)"
     index("audit_entries", "at", name="ix_audit_entries_for_another", only=for_another)
     index_words()
-    keep_count()
-    keep_for_people()
+    create_nomination_counts()
+    create_user_data_tables()
 
 
-def keep_for_people() -> None:
+def create_user_data_tables() -> None:
     """Create the tables for bookmarks, seen notices, bulk acts, read drafts and form drafts."""
     text = sa.Text()
     one_each = sa.UniqueConstraint("account_id", "address")
@@ -108,7 +108,7 @@ SORT = ("year", "bloc_id", "unit_id", "award_id", "kind", "subject_kind", "stage
 """What nominations are counted by."""
 
 
-def keep_count() -> None:
+def create_nomination_counts() -> None:
     """Create and fill ``nomination_counts``, with the triggers that keep it up to date."""
     kinds: list[Any] = [sa.Integer(), *[sa.Text()] * 3, *[sa.String(40)] * 3]
     op.create_table(

@@ -24,10 +24,10 @@ def upgrade() -> None:
         sa.Column("year", sa.Integer(), primary_key=True),
     )
     op.create_index(None, "bloc_members", ["bloc_id", "year"])
-    settle_units(op.get_bind(), members)
+    backfill_unit_provinces(op.get_bind(), members)
 
 
-def settle_units(connection: sa.Connection, members: sa.Table) -> None:
+def backfill_unit_provinces(connection: sa.Connection, members: sa.Table) -> None:
     """Set each unit's province to that of its blocs, or to the first province if it has no bloc."""
     units, blocs, years, provinces = (
         sa.table("units", sa.column("id"), sa.column("province_id")),
