@@ -67,7 +67,7 @@ async def explore(game: Game, postgres_server: str = "", *, ends_at: float = mat
         run.must_stop, saboteur.is_scripted = is_over, False
         player = Player(game.seed, run.view, report, run.next_number, is_about_people=game.is_about_people)
         with suppress(Stopped):
-            while step := player.seek(game.candidature, run.next_number, run.now):
+            while step := player.seek(game.wanted, run.next_number, run.now):
                 await run.play(step)
             while len(report.steps) < game.steps:
                 await play(step := player.choose(run.next_number, run.now))

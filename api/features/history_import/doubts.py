@@ -1,5 +1,6 @@
 """Finds the titles, headings and remarks that make it doubtful whether a row's awards were really granted."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from itertools import takewhile
@@ -7,7 +8,7 @@ from itertools import takewhile
 from api.features.history_import.labels import NAME
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
-from suyton.adapters.spreadsheets.row_kinds import Labels
+from suyton.adapters.spreadsheets.row_kinds import Labels, is_title
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.grants import GrantReader, says_not_yet_granted
 from suyton.domain.features.history_import.phrases import says_revoked
@@ -23,6 +24,9 @@ _MOST_REMARKS_ASKED = 20
 """A column with more remarks that are not understood is one question."""
 _LONGEST_OUTCOME = 8
 """A cell with more words describes an achievement."""
+_MARK = r"\(\*+\)|\*+|[¹²³]|\(\d\)"
+_FOOTNOTE = re.compile(rf"(?:^|(?<=[:;.]))\s*(({_MARK}).+?)(?=$|[;.] *(?:{_MARK}))", re.MULTILINE)
+"""A note that begins with a mark, such as “(*) Chưa ký”. One cell may hold several."""
 
 
 class GrantDoubts:
@@ -35,6 +39,10 @@ class GrantDoubts:
         self._outcomes = {c: self._has_any_granted_outcome(c) for c in unread if self._has_heading(c, _OUTCOME)}
         """Whether each column of outcomes says of any row that it was granted."""
         self._remarks = {c: self._count_unknown_remarks(c) for c in self._list_remark_columns()}
+        self._comments: dict[int, list[str]] = {}
+        for row_number, text in table.comments:
+            self._comments.setdefault(row_number, []).append(text)
+        self._footnotes = self._find_footnotes()
         self._shared = [] if table.header.is_template else list(self._list_table_doubts())[:1]
 
     def _get_heading(self, column: int) -> str:
@@ -60,6 +68,14 @@ class GrantDoubts:
     def _is_unknown_remark(self, text: str) -> bool:
         return len(text) > 1 and not self._grants.is_grant(text)
 
+    def _find_footnotes(self) -> dict[str, str]:
+        """Map each mark that a data row carries to its footnote."""
+        rows = self._table.rows
+        notes = [*(row.text for row in rows if row.reason), *self._comments.get(0, ())]
+        by_mark = {mark: text for note in notes for text, mark in _FOOTNOTE.findall(note)}
+        used = {mark for row in rows if by_mark and not row.reason for mark in re.findall(_MARK, row.text)}
+        return {mark: text for mark, text in by_mark.items() if mark in used}
+
     def _list_table_doubts(self) -> Iterator[str]:
         """Yield the sheet name, name column heading and notes below the table, if they cast doubt on its awards."""
         table = self._table
@@ -69,8 +85,13 @@ class GrantDoubts:
             says_not_yet_granted, (self._get_heading(c) for c in table.columns if table.columns[c] == NAME)
         )
         below = takewhile(lambda row: row.reason, reversed(table.rows))
-        notes = (row.text for row in below if row.reason in {"note", "total"})
-        yield from (text for text in notes if says_not_yet_granted(text) and not text.isupper())  # or the next title
+        rows = (row.text for row in below if _is_note(row) and not is_title(row.text))
+        for note in (*rows, *self._comments.get(0, ())):
+            is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
+            if (says_not_yet_granted(note) or says_revoked(note)) and not (
+                is_about_some_rows or self._grants.is_grant(note)
+            ):
+                yield note
 
     def list_heading_doubts(self, fact_column: int, detail_columns: Iterable[int]) -> list[str]:
         """List the doubtful headings of a fact's columns, except those whose field the user has chosen."""
@@ -85,10 +106,17 @@ class GrantDoubts:
         return list(filter(self._grants.is_doubtful_remark, map(get_heading, detail_columns)))[:1]
 
     def list_row_doubts(self, row: SheetRow, texts: Mapping[int, str], *, has_decision: bool) -> list[str]:
-        """List the texts that cast doubt on a whole row, except revocations: a revoked award is skipped instead."""
+        """List the texts that cast doubt on a whole row, except a cell that revokes it: such a row is skipped."""
         remarks = filter(None, (self._find_cell_doubt(column, text, has_decision) for column, text in texts.items()))
         empty = (f"{self._get_heading(c)}: –" for c, is_used in self._outcomes.items() if is_used and c not in texts)
-        return [*self._list_label_doubts(row.labels), *(one for one in remarks if not says_revoked(one)), *empty]
+        footnotes = (self._footnotes.get(mark, "") for mark in re.findall(_MARK, row.text)) if self._footnotes else ()
+        notes = filter(self._is_unknown_remark, (*footnotes, *self._comments.get(row.number, ())))
+        return [
+            *self._list_label_doubts(row.labels),
+            *(one for one in remarks if not says_revoked(one)),
+            *empty,
+            *notes,
+        ]
 
     def _find_doubt_of_each_label(self, labels: Labels) -> list[str]:
         """Return at most one doubtful text each from a row's titles, from each of its group rows, and from its note."""
@@ -119,6 +147,12 @@ class GrantDoubts:
             is_granted = bool(TICK.fullmatch(text)) != says_not_yet_granted(heading)
             return "" if is_granted else f"{heading}: {text}"
         return "" if self._grants.is_grant(text) else text
+
+
+def _is_note(row: SheetRow) -> bool:
+    """Return whether a row is a note. One that names a year or an award has been read as a group row."""
+    is_sentence = row.text.endswith(".") or bool(match_start(_REMARK, normalize_heading_text(row.text)))
+    return row.reason in {"note", "total"} or (row.reason == "part" and is_sentence)
 
 
 def _is_short(text: str) -> bool:

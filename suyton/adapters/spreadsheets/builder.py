@@ -2,7 +2,7 @@
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, Merged, Row, WorksheetPage
 from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
@@ -24,6 +24,7 @@ class _Sheet:
     merged: list[Merged] = field(default_factory=list)
     hidden_rows: set[int] = field(default_factory=set)
     hidden_columns: list[range] = field(default_factory=list)
+    comments: list[tuple[int, str]] = field(default_factory=list)
 
 
 class WorkbookBuilder:
@@ -58,6 +59,11 @@ class WorkbookBuilder:
         self._count_against_size_limits(1, displayed.text)
         text, number, fault = displayed.text, displayed.number, displayed.fault
         sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.date_style)
+
+    def add_comment(self, text: str, row: int = 0) -> None:
+        """Add a text that stands outside the cells, and is about this row or about the whole sheet."""
+        self._count_against_size_limits(1, text)
+        self._sheets[-1].comments.append((row, text.strip()[:MAX_CELL_LENGTH]))
 
     def check_size_in_advance(self, cells_per_row: Iterable[int]) -> None:
         """Refuse a file by a quick count of its filled cells, since reading them takes twenty times as long."""
@@ -97,9 +103,10 @@ class WorkbookBuilder:
         rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
         hidden_rows = frozenset(sheet.hidden_rows & rows.keys())
         hidden_columns = frozenset(c for c in sheet.columns if any(c in hidden for hidden in sheet.hidden_columns))
-        return WorksheetPage(
+        page = WorksheetPage(
             sheet.title, rows, tuple(merged), sheet.is_hidden, hidden_rows, self._lacks_formatting, hidden_columns
         )
+        return replace(page, comments=tuple(sheet.comments))
 
     def _count_against_size_limits(self, cell_count: int, text: str) -> None:
         self._cells += cell_count

@@ -42,7 +42,7 @@ def list_announced_kinds(name: str, *, is_part: bool) -> list[str]:
 
     A criterion must begin with the kind or have only that in brackets, since the rest may say how it is scored.
     """
-    words = fold_for_search(name)
+    words = fold_for_search(re.sub(r"(?i)^thưởng\b", "điểm thưởng", name))  # without accents, it is also “thường”
     outside = re.sub(r"\(.*?\)", " ", words)
 
     def announces(kind: str) -> bool:

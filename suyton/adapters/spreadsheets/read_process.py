@@ -60,7 +60,8 @@ def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
             raise FileUnusable(line["error"], **line["facts"])
         else:
             hidden = {name: frozenset(line[name]) for name in _HIDDEN_PARTS}
-            pages.append(WorksheetPage(**line | hidden | {"merged": tuple(map(tuple, line["merged"]))}))
+            tuples = {name: tuple(map(tuple, line[name])) for name in ("merged", "comments")}
+            pages.append(WorksheetPage(**line | hidden | tuples))
     return tuple(pages)
 
 

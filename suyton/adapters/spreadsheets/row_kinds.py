@@ -29,6 +29,7 @@ _SIGNER = (
 )
 """Titles of signers. They are also posts, so they end a list only in a row with nothing else."""
 _TITLE = "ds|danh sách|phụ lục|biểu|bảng|tổng hợp"
+_NEXT_TITLE = re.compile(rf"(?:[IVX]+|[A-Z])[.)/]? |(?i:(?!danh sách (này|trên))({_TITLE}))\b")
 _COLUMN_NUMBER = re.compile(r"\(?-?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
 """A number under a heading: 1, (2), A, (5) = (3) + (4)."""
 _ROW_NUMBER = re.compile(r"(\d+([.,]\d+)*|[a-zđ])[.)/]?")
@@ -43,6 +44,11 @@ def is_total(row: Row) -> bool:
     """Return whether a row is labelled as a total."""
     first = next(iter(row.values())).text.strip().casefold()
     return bool(_TOTAL.match(unicodedata.normalize("NFC", first)))
+
+
+def is_title(text: str) -> bool:
+    """Return whether a text below a table begins the next list, as “II. Tập thể” does, and so is no note."""
+    return text.isupper() or bool(_NEXT_TITLE.match(text.strip()))
 
 
 def is_column_numbering(row: Row) -> bool:
@@ -149,8 +155,8 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
     if not is_section and cells[0][0] == name_column:
         headings = [heading for heading in headings if not heading.clues.is_label_also_a_name]
     if values := extract_field_values_from_titles([label], headings):
-        is_title = bool(match_start(_TITLE, normalize_heading_text(label)))
-        return Group(level, (label, *others), extract_field_values_from_titles(others, headings) | values, is_title)
+        names_list = bool(match_start(_TITLE, normalize_heading_text(label)))
+        return Group(level, (label, *others), extract_field_values_from_titles(others, headings) | values, names_list)
     return Group(level, (label,), {}) if is_section and not others else None
 
 

@@ -85,6 +85,8 @@ class Table:
     hidden_columns: Collection[int] = ()
     remembered_columns: Collection[int] = ()
     """The columns whose guess is the user's choice for an earlier spreadsheet."""
+    comments: Sequence[tuple[int, str]] = ()
+    """Those of its worksheet; see `WorksheetPage.comments`."""
 
     @property
     def should_be_imported(self) -> bool:
@@ -304,6 +306,7 @@ class _TableFinder:
             lacks_formatting=self._page.lacks_formatting,
             hidden_columns=self._page.hidden_columns,
             remembered_columns=remembered & guesses.keys(),
+            comments=self._page.comments,
         )
 
     def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:

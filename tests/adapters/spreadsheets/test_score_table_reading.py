@@ -250,3 +250,8 @@ def test_points_in_a_column_of_bonuses_or_deductions_have_that_kind():
     table = read([*HEADINGS, "Điểm thưởng", "Điểm trừ"], *rows)
     assert [(row.maximum, row.kind) for row in table.rows] == [("100", "points"), ("5", "bonus"), ("2", "deduction")]
     assert table.passed == ()
+
+
+def test_a_criterion_that_begins_with_the_word_for_a_reward_is_a_bonus():
+    table = read(HEADINGS, [1, "Thường xuyên báo cáo", 100], [2, "Thưởng cho đơn vị có sáng kiến", 5])
+    assert [row.kind for row in table.rows] == ["points", "bonus"]

@@ -1,4 +1,7 @@
-"""Reads the tables of a Word file. Each becomes a worksheet, with its caption in the first rows."""
+"""Reads the tables of a Word file. Each becomes a worksheet, with its caption in the first rows.
+
+The paragraphs below a table, up to the next title, become its comments.
+"""
 
 from collections import deque
 from collections.abc import Iterator
@@ -8,6 +11,7 @@ from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, Merged
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+from suyton.adapters.spreadsheets.row_kinds import is_title
 
 CAPTION_PARAGRAPHS = 6
 """How many paragraphs above a table are read with it."""
@@ -22,7 +26,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     for element in document.iter():  # Strict OOXML has the same names in another namespace
         element.tag = element.tag.rpartition("}")[2]
     caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
-    count = 0
+    count, is_below_table = 0, False
     for block in _iter_outermost_elements(document, "p", "tbl"):
         if block.tag == "tbl":
             count += 1
@@ -31,8 +35,11 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
                 book.add_cell(number, 1, line)
             _read_table(block, book, first_row=len(caption) + 1)
             caption.clear()
+            is_below_table = True
         elif not (line := DisplayedValue(_read_paragraph(block))).is_blank:
             caption.append(line)
+            if is_below_table := is_below_table and not is_title(line.text):
+                book.add_comment(line.text)
     if not count:
         raise FileUnusable("no_table")
 

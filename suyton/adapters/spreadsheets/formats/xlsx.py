@@ -184,6 +184,10 @@ class _SheetReader:
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
                 first, _, last = element.attrib["ref"].partition(":")
                 self.book.add_merged_range((*_parse_cell_reference(first), *_parse_cell_reference(last)))
+        for path in (path for _, kind, path in self.archive.list_relationships(part) if kind == "comments"):
+            for comment in self.archive.parse_xml_part(path).iterfind("{*}commentList/{*}comment"):
+                text = "".join(element.text or "" for element in comment.iterfind(".//{*}t"))
+                self.book.add_comment(text, _parse_cell_reference(comment.get("ref", "").partition(":")[0])[0])
 
     def _read_row(self, row: Element, number: int) -> None:
         namespace = row.tag.removesuffix("row")

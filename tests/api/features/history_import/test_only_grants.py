@@ -2,9 +2,12 @@
 
 from random import Random
 
+import docx
 import pytest
+from openpyxl.comments import Comment
 
 from suyton.adapters.spreadsheets.mapping import TableMapping
+from tests.adapters.spreadsheets.edited_files import save_document
 from tests.adapters.spreadsheets.file_builders import build_workbook
 from tests.api.features.history_import.history_lists import (
     build_book,
@@ -13,6 +16,7 @@ from tests.api.features.history_import.history_lists import (
     list_guesses,
     list_open_questions,
     list_records,
+    split_table,
 )
 
 THREE_COLUMNS = """
@@ -146,8 +150,58 @@ def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_dat
     book = build_book(table)
     book.active.title = "Đăng ký"
     assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "Đăng ký")]
-    note = "Ghi chú: đây là danh sách dự kiến"
-    assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+    for note in ("Ghi chú: đây là danh sách dự kiến", "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"):
+        assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+
+
+def build_word_file(table, below):
+    """Build a Word file with a table, a paragraph below it, and the table of a signature block."""
+    document = docx.Document()
+    for text in (table, "Nơi nhận:|GIÁM ĐỐC"):
+        rows = split_table(text)
+        grid = document.add_table(len(rows), len(rows[0]))
+        for row, texts in zip(grid.rows, rows, strict=True):
+            for cell, cell_text in zip(row.cells, texts, strict=True):
+                cell.text = cell_text
+        document.add_paragraph(below if text is table else "")
+    return save_document(document)
+
+
+@pytest.mark.parametrize("build", [build_word_file, "{}\n{}".format], ids=["word", "excel"])
+@pytest.mark.parametrize(
+    ("row", "note"),
+    [
+        ("Lê Văn Ba|2021|LĐTT (*)", "(*) Trường hợp này tỉnh chưa ký quyết định."),
+        ("Lê Văn Ba (*)|2021|LĐTT", "Ghi chú: (*) Đã bị thu hồi theo Quyết định số 90/QĐ-UBND."),
+        ("Lê Văn Ba**|2021|LĐTT", "** Để sang đợt sau"),
+    ],
+)
+def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, build, row, note):
+    file = build(f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n2|{row}", note)
+    text = note.removeprefix("Ghi chú: ")
+    assert list_open_questions(check_list(sqlite_database, file)) == [("remark", text)]
+    assert list_awards(check_list(sqlite_database, file, {"remark": {text: "-"}})) == ["An LĐTT 2021"]
+
+
+@pytest.mark.parametrize(
+    ("below", "is_asked"),
+    [
+        ("Ghi chú: Danh sách trên mới là dự thảo", True),
+        ("Sở Y tế kính đề nghị Chủ tịch UBND tỉnh xem xét, khen thưởng./.", True),
+        ("Điều 2. Chánh Văn phòng đề nghị các đơn vị thi hành Quyết định này./.", False),
+        ("Danh sách này có 01 cá nhân.", False),
+        ("II. Danh sách đề nghị khen thưởng", False),
+    ],
+)
+def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below, is_asked):
+    file = build_word_file("STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT", below)
+    assert list_open_questions(check_list(sqlite_database, file)) == [("remark", below)] * is_asked
+
+
+def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
+    book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT\nLê Văn Ba|2021|LĐTT")
+    book.active["C3"].comment = Comment("Không được duyệt", "Hà")
+    assert list_awards(check_list(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
 
 
 def test_a_word_that_no_list_knows_stops_the_import_wherever_it_stands(sqlite_database):

@@ -1,4 +1,4 @@
-"""Each station says whom it awaits, and one with a deadline or a count issues commands of its own."""
+"""Each wait of a workflow says whom it awaits, and one with a deadline or a count issues commands of its own."""
 
 import inspect
 import re
@@ -21,7 +21,7 @@ WITH_COMMANDS = [
     ("awarded.3-sitting", "every member to vote"),
     ("awarded.4-decision", "the signer to read"),
 ]
-"""Stations that set timers or count votes in this history, by the first words of whom they await."""
+"""Waits that set timers or count votes in this history, by the first words of whom they await."""
 
 WITH_STATUS_ONLY = [
     ("awarded.2-nomination", "its bloc to endorse"),
@@ -36,17 +36,17 @@ WITH_STATUS_ONLY = [
     ("awarded.4-decision", "the records clerk to give it its number"),
     ("awarded.4-decision", "the records clerk to seal"),
 ]
-STATIONS = WITH_COMMANDS + WITH_STATUS_ONLY
+WAITS = WITH_COMMANDS + WITH_STATUS_ONLY
 METHODS = {
     "units to register": "_await_registrations",
     "every unit to vote": "_await_votes_and_count",
     "every member to vote": "_await_votes_and_count",
 }
-"""The stations that do not wait through `_wait_for`."""
+"""The waits that do not use `_wait_for`."""
 
 
 @pytest.mark.parametrize(("history", "whom"), WITH_COMMANDS)
-async def test_an_emptied_station_issues_no_commands(history, whom, monkeypatch):
+async def test_an_emptied_wait_issues_no_commands(history, whom, monkeypatch):
     cls, name = find_workflow(history), METHODS.get(whom, "_wait_for")
     wait = getattr(cls, name)
 
@@ -61,8 +61,8 @@ async def test_an_emptied_station_issues_no_commands(history, whom, monkeypatch)
         await replay(history)
 
 
-@pytest.mark.parametrize(("history", "whom"), STATIONS)
-async def test_a_station_says_whom_it_awaits(history, whom, monkeypatch):
+@pytest.mark.parametrize(("history", "whom"), WAITS)
+async def test_a_wait_says_whom_it_awaits(history, whom, monkeypatch):
     statuses = []
     monkeypatch.setattr(workflow, "set_current_details", statuses.append)
     await replay(history)
@@ -77,9 +77,9 @@ async def test_the_appraisal_times_its_consultations(monkeypatch):
 
 
 @pytest.mark.parametrize("cls", WORKFLOW_BY_NOUN.values())
-def test_every_station_is_tested_above(cls):
+def test_every_wait_is_tested_above(cls):
     awaited = re.findall(r'_(?:wait_for|wait_with_deadline|publish_wait)\(\s*"([^"]+)', inspect.getsource(cls))
-    tested = tuple(whom for history, whom in STATIONS if find_workflow(history) is cls)
+    tested = tuple(whom for history, whom in WAITS if find_workflow(history) is cls)
     assert (len(awaited), [one for one in awaited if not one.startswith(tested)]) == (len(tested), [])
 
 
@@ -93,8 +93,8 @@ def test_every_station_is_tested_above(cls):
     ],
     ids=["nomination", "round", "sitting", "decision"],
 )
-async def test_a_stage_without_a_station_fails_loudly(module, history, stage, monkeypatch):
+async def test_a_stage_without_a_wait_fails_loudly(module, history, stage, monkeypatch):
     without_it = type("Stage", (), {**module.Stage.__members__, stage: None})
     monkeypatch.setattr(module, "Stage", without_it)
-    with pytest.raises(RuntimeError, match=f"no station.*{stage.lower()}"):
+    with pytest.raises(RuntimeError, match=f"no wait.*{stage.lower()}"):
         await replay(history)
