@@ -11,7 +11,7 @@ from itertools import cycle, product
 from random import Random
 
 from suyton.client import Json
-from suyton.demo.subjects import Subjects, UnitSubjects
+from suyton.demo.subjects import DemoNominees, UnitSubjects
 
 SURNAMES = "Nguyễn Trần Lê Phạm Hoàng Huỳnh Phan Vũ Võ Đặng Bùi Đỗ Hồ Ngô Dương Lý Nông Triệu"
 MALE_NAMES = ("Văn Đức Hữu Quang Công Xuân Minh", "An Bình Dũng Đạt Hùng Khánh Nam Phúc Quân Sơn Tâm Tuấn")
@@ -113,7 +113,7 @@ def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
 
 
 def generate_dossiers(
-    seed: int, count: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
+    seed: int, count: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: DemoNominees
 ) -> list[Dossier]:
     """Generate demo nominations spread evenly over the units; every second one gets a scripted event."""
     rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
@@ -160,7 +160,7 @@ def _list_nominable_subjects(claim: PossibleClaim, unit: UnitSubjects, name: str
     return ("",) if claim.units_alone else ("", *unit.parts)
 
 
-def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: Subjects) -> str:
+def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: DemoNominees) -> str:
     if claim.kind == "sudden":
         return known.invent_achievement("sudden", seed)
     if claim.subject_kind != "collective":

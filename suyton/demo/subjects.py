@@ -25,7 +25,7 @@ class UnitSubjects:
 
 
 @dataclass(frozen=True)
-class Subjects:
+class DemoNominees:
     """The subjects by unit, and sentence templates for achievements by kind of subject."""
 
     units: Mapping[str, UnitSubjects]
@@ -42,11 +42,13 @@ class Subjects:
 
 
 @cache
-def read_subjects() -> Subjects:
+def read_subjects() -> DemoNominees:
     root = Section.from_toml_file(SUBJECTS_FILE)
     units = tuple(map(_parse_unit_subjects, root.get_tables("unit")))
     deeds = root.get_table("deeds")
-    found = Subjects({one.unit_id: one for one in units}, {kind: deeds.get_texts(kind) for kind in deeds.list_keys()})
+    found = DemoNominees(
+        {one.unit_id: one for one in units}, {kind: deeds.get_texts(kind) for kind in deeds.list_keys()}
+    )
     root.check_all_keys_read()
     return found
 

@@ -45,8 +45,8 @@ _STATEMENTS = {
     ),
     Invariant.TWO_ACCOUNTS: (
         "Nobody, in person or through a substitute, gives themselves a role, signs or issues on paper what they "
-        "drafted, or confirms a count that they entered. A parent unit has no say for another member of its own "
-        "round. No administrator is a substitute."
+        "drafted, or confirms a count that they entered. A parent unit cannot act for a unit under it in a "
+        "round in which both take part. No administrator is a substitute."
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: ("An act that names the revision it was shown is refused if that has changed."),
     Invariant.DATES_IN_ORDER: (
@@ -67,8 +67,10 @@ _STATEMENTS = {
     ),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
-    Invariant.NOTICES_TRUE: "Nobody's newest notice names a time that has changed, or a draft that another is to sign.",
-    Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
+    Invariant.NOTICES_TRUE: (
+        "No user's latest notice gives an outdated time, or asks them to sign a draft that has another signer."
+    ),
+    Invariant.VISIBILITY: ("No list, search or export shows what the reader may not see on the case itself."),
     Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
     Invariant.SAME_RULES: "Cases share a sitting or a decision only if the rules that it applies to them are equal.",
     Invariant.NOTHING_UNSEEN: (

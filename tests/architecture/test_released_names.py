@@ -54,6 +54,8 @@ def test_the_product_uses_no_released_name_of_a_member():
     assert {"call_off_box", "register", "with_content_sum"} <= released
     classes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
     current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases}
+    attributes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.Attribute))
+    current |= {one.attr for one in attributes if isinstance(one.ctx, ast.Store) and ast.unparse(one.value) == "self"}
     on_owner = {(OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(one)) for one, owner in aliases.items()}
     used = [
         f"{source.place(node)} {ast.unparse(node)}"

@@ -287,8 +287,8 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     def _build_next_run_input(self) -> AnyCase: ...
 
     # The released name.
-    async def save_step_with_notices(self, step: Step[T], trigger: NoticeTrigger) -> tuple[Receipt, T]:
-        return await self.save_step(step, self._notices.list_for_act(trigger, step.state))
+    async def save_step_with_notices(self, step: Step[T], cause: NoticeTrigger) -> tuple[Receipt, T]:
+        return await self.save_step(step, self._notices.list_for_act(cause, step.state))
 
 
 def _was_stored_before(step: Step[T], receipt: Receipt) -> bool:

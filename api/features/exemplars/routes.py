@@ -55,7 +55,7 @@ def list_published_exemplars(
     dependencies=[Depends(rate_limit_public_reads)],
 )
 def get_published_exemplar(exemplar_id: str, container: AppContainer) -> ShownExemplar:
-    """Get a published exemplar. Refresh any copy at each of its events, and delete it on a 404."""
+    """Get a published exemplar. A client that keeps a copy should fetch it after each event, and delete it on a 404."""
     return build_public_exemplar(
         reading.get_visible_exemplar(container, exemplar_id), reading.build_unit_name_lookup(container)
     )

@@ -134,7 +134,7 @@ def _guess_subject_kind(name: str) -> str:
 
 
 def choose_subject_kind_text(name: str, reading: Reading) -> str:
-    """Return the text for the column that `build_subject_kind_column` builds."""
+    """Return the kind of nominee if it is certain; otherwise the name, from which the column guesses the kind."""
     return reading.value if isinstance(reading, Read) else " ".join(name.split())
 
 

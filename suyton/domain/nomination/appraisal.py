@@ -258,8 +258,8 @@ def build_honour_id(nomination: Nomination) -> str:
 def derive_subject_name_after_step(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
     """Return the name that the subject's record has after a step.
 
-    A correction renames it. A proposal made again and an annulled correction do so only while the
-    record has the name that they replace: another award's correction may have renamed it since.
+    A correction always renames the record. A repeated proposal or an annulled correction renames it only if
+    the record still has this case's previous name, because another award's correction may have renamed it.
     """
     name = step.state.subject_name
     is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)

@@ -131,7 +131,7 @@ class CommendationKind(StrEnum):
 
 
 class Station(StrEnum):
-    """A body that handles a nomination. A route is a sequence of them."""
+    """One step of an award's route, such as the bloc's vote or the appraisal."""
 
     BLOC = "bloc"
     UNIT_DECISION = "unit_decision"

@@ -112,7 +112,7 @@ def remove_scanned_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
 
 
 def list_accounts_with_opinion(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
-    """List the accounts whose seat answered one item, or the whole list, in writing."""
+    """List the accounts whose seat gave a written opinion on this nomination, or on any item if no id is given."""
     return tuple(
         account_id
         for opinion in sitting.opinions

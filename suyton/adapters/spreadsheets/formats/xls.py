@@ -24,7 +24,7 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
         source = xlrd.open_workbook(
             file_contents=data,
             formatting_info=True,
-            logfile=_Silent(),
+            logfile=_DiscardingLogFile(),
             on_demand=True,
             ragged_rows=True,
             ignore_workbook_corruption=True,
@@ -75,7 +75,7 @@ def _read_cell(source: Book, cell: Cell) -> DisplayedValue:
     return format_as_displayed(value, LOCAL_DATE if is_local else source.format_map[style.format_key].format_str)
 
 
-class _Silent:
+class _DiscardingLogFile:
     """A log file that discards xlrd's warnings."""
 
     def write(self, text: str) -> None: ...
