@@ -12,13 +12,14 @@ from suyton.adapters.spreadsheets.row_kinds import Labels, is_title
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.grants import GrantReader, says_not_yet_granted
 from suyton.domain.features.history_import.phrases import says_revoked
+from suyton.domain.record.earlier_awards import count_awards
 from suyton.domain.text.phrases import match_start
 
 _OUTCOME = (
     "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|xét|thẩm định|(đã |được |không |chưa |có )*"
     "((phê )?duyệt|công nhận|đạt|quyết định|q[đd]|khen|tặng)"
 )
-"""Begins the heading of a column that says what became of each row."""
+"""Begins the heading of a column that says what became of each row. Over ticks, it may stand anywhere."""
 _REMARK = "ghi chú|chú thích|lưu ý|nhận xét|diễn giải|note|lý do(?! (khen|tặng|được))"
 _MOST_REMARKS_ASKED = 20
 """A column with more remarks that are not understood is one question."""
@@ -36,7 +37,7 @@ class GrantDoubts:
         self._table, self._grants = table, grants
         self._list_label_doubts = cache(self._find_doubt_of_each_label)
         unread = table.header.texts.keys() - table.columns.keys() - set(table.hidden_columns)
-        self._outcomes = {c: self._has_any_granted_outcome(c) for c in unread if self._has_heading(c, _OUTCOME)}
+        self._outcomes = {c: self._has_any_granted_outcome(c) for c in unread if self._is_outcome_column(c)}
         """Whether each column of outcomes says of any row that it was granted."""
         self._remarks = {c: self._count_unknown_remarks(c) for c in self._list_remark_columns()}
         self._comments: dict[int, list[str]] = {}
@@ -51,8 +52,15 @@ class GrantDoubts:
     def _has_heading(self, column: int, pattern: str) -> bool:
         return any(match_start(pattern, normalize_heading_text(text)) for text in self._table.header.texts[column])
 
+    def _collect_texts(self, column: int) -> set[str]:
+        return {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
+
+    def _is_outcome_column(self, column: int) -> bool:
+        has_only_ticks = all(TICK.fullmatch(text) or NO_TICK.fullmatch(text) for text in self._collect_texts(column))
+        return self._has_heading(column, f".*\\b({_OUTCOME})" if has_only_ticks else _OUTCOME)
+
     def _has_any_granted_outcome(self, column: int) -> bool:
-        texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
+        texts = self._collect_texts(column)
         return any(not self._find_outcome_doubt(column, text) for text in texts if _is_short(text))
 
     def _list_remark_columns(self) -> set[int]:
@@ -62,11 +70,11 @@ class GrantDoubts:
         return {c for c in unread if c not in table.header.texts or self._has_heading(c, f".*\\b({_REMARK})")}
 
     def _count_unknown_remarks(self, column: int) -> int:
-        texts = {row.cells[column].text.strip() for row in self._table.rows if column in row.cells and not row.reason}
-        return sum(map(self._is_unknown_remark, texts))
+        return sum(map(self._is_unknown_remark, self._collect_texts(column)))
 
     def _is_unknown_remark(self, text: str) -> bool:
-        return len(text) > 1 and not self._grants.is_grant(text)
+        """Return whether a remark is not understood, or names an award, which may replace that of its row."""
+        return len(text) > 1 and (not self._grants.is_grant(text) or count_awards(text) > 0)
 
     def _find_footnotes(self) -> dict[str, str]:
         """Map each mark that a data row carries to its footnote."""

@@ -68,7 +68,7 @@ class WorksheetPage:
     """Whether only values could be read, so that hidden and struck-through rows are not marked."""
     hidden_columns: frozenset[int] = frozenset()
     comments: tuple[tuple[int, str], ...] = ()
-    """The texts outside the cells, each with its row: a cell's comment, or with row 0 a paragraph below a Word table."""
+    """The texts outside the cells, each with its row: a cell's comment, or with row 0 a page's header or closing text."""
 
     def is_struck(self, row_number: int) -> bool:
         """Return whether a row is struck through: most of its cells, or most of its text."""

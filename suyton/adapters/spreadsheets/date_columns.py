@@ -38,7 +38,10 @@ class DateColumn:
         doubtful = [cell for cell in cells if self.depends_on_order(cell)]
         stored = [cell for cell in doubtful if cell.date_style]
         is_open = stored or (doubtful and self._order is DayOrder.MIXED)
-        self.question = self._build_question(heading, (stored or doubtful)[0], answers) if is_open else None
+        # If nothing in the column tells how the default format was shown, the stored dates are a fair guess.
+        is_guess = own_order is None and all(cell.date_style is DateStyle.LOCAL for cell in stored)
+        guess = DAY_FIRST if is_guess and self._order is not DayOrder.MIXED else ""
+        self.question = self._build_question(heading, (stored or doubtful)[0], answers, guess) if is_open else None
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
         """Map each date style whose order is ambiguous to whether the author saw its stored day and month swapped."""
@@ -47,17 +50,17 @@ class DateColumn:
             styles[DateStyle.MONTH_FIRST] = True
         typed_order = decide_shown_order(cell for cell in cells if not cell.date_style)
         has_late_day = decide_day_order(cell.text for cell in cells if cell.date_style is DateStyle.LOCAL) is not None
-        if typed_order is not None and not has_late_day:
-            styles[DateStyle.LOCAL] = typed_order is not DayOrder.MONTH_FIRST
+        if not has_late_day:
+            styles[DateStyle.LOCAL] = typed_order not in {None, DayOrder.MONTH_FIRST}
         return styles
 
-    def _build_question(self, heading: str, example: Cell, answers: Answers) -> Question:
+    def _build_question(self, heading: str, example: Cell, answers: Answers, guess: str) -> Question:
         shown = self._show(example, " ".join(example.text.split()))
         text = f"{heading}: {shown}".removeprefix(": ")
         answers_single_dates = any(one.endswith(DayOrder.MIXED) for texts in answers.values() for one in texts)
         answer = answers.get(DAY_ORDER, {}).get(text) or (EACH_DATE if answers_single_dates else "")
         first, second = split_day_and_month(shown) or (0, 0)
-        return Question.about_layout(DAY_ORDER, text, answer, first=str(first), second=str(second))
+        return Question.about_layout(DAY_ORDER, text, answer, guess, first=str(first), second=str(second))
 
     def depends_on_order(self, cell: Cell) -> bool:
         return cell.date_style in self._is_swapped and has_two_meanings(cell.text.strip())

@@ -184,7 +184,7 @@ class _TableReader:
         for number, dates in self._dates.items():
             if dates.question and number in row.cells and dates.depends_on_order(row.cells[number]):
                 self._builder.ask_about_layout(dates.question, entry)
-                if not dates.question.answer:
+                if not (dates.question.answer or dates.question.guess):
                     error = CellError(self._locate(number, row), "cell_fault.day_order", {"given": dates.question.text})
                     entry.faults.append(error)
 

@@ -67,12 +67,22 @@ def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():
         ("25/11/1979", "dd/mm/yyyy"),
         ("25/11/1979", "mmm d, yyyy"),
         (date(1979, 11, 25), "mm/dd/yyyy"),
-        (date(1979, 11, 5), EXCELS_DEFAULT),
+        (date(1979, 11, 25), EXCELS_DEFAULT),
     ],
 )
 def test_a_stored_date_whose_order_the_sheet_shows_needs_no_answer(other, number_format):
     filled = read("proposals", build_births([date(1985, 3, 4), other], number_format))
     assert (pick(filled, "birth")[0], list_date_questions(filled)) == ("04/03/1985", [])
+
+
+def test_the_order_is_a_guess_if_no_date_in_excels_default_format_tells_it():
+    book = build_births([date(1985, 3, 4), date(1990, 1, 2)], EXCELS_DEFAULT)
+    filled = read("proposals", book)
+    [question] = (one for one in filled.questions if one.field == "day_order")
+    assert (question.guess, pick(filled, "birth")) == ("day_first", ["04/03/1985", "02/01/1990"])
+    assert [error for entry in filled.rows for error in entry.faults] == []
+    answered = read("proposals", book, day_order={question.text: "month_first"})
+    assert pick(answered, "birth") == ["03/04/1985", "01/02/1990"]
 
 
 @pytest.mark.parametrize(("shown", "style"), [("05/01/22", "month_first"), ("01/05/2022", "plain")])

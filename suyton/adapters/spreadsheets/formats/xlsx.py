@@ -26,6 +26,8 @@ _TRUE = ("1", "true")
 _REFERENCE = re.compile(r"\$?([A-Za-z]{1,3})\$?(\d{1,7})")
 _ESCAPE = re.compile(r"_x((?![dD][89a-fA-F])[0-9a-fA-F]{4})_")
 """A character such as ``_x000D_``, except half of a surrogate pair."""
+_PRINT_CODE = re.compile(r'&(?:"[^"]*"|K\w{6}|\d+|[A-Z])')
+"""A font, colour, size or field in the header of a printed page."""
 _BUILT_IN_FORMATS = {
     "1": "0",
     "9": "0%",
@@ -184,6 +186,8 @@ class _SheetReader:
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
                 first, _, last = element.attrib["ref"].partition(":")
                 self.book.add_merged_range((*_parse_cell_reference(first), *_parse_cell_reference(last)))
+            elif element.tag.endswith(("}oddHeader", "}oddFooter")) and element.text:
+                self.book.add_comment(" ".join(_PRINT_CODE.sub(" ", element.text).split()))
         for path in (path for _, kind, path in self.archive.list_relationships(part) if kind == "comments"):
             for comment in self.archive.parse_xml_part(path).iterfind("{*}commentList/{*}comment"):
                 text = "".join(element.text or "" for element in comment.iterfind(".//{*}t"))

@@ -107,6 +107,7 @@ def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
         ("Danh hiệu|Vòng hai", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
         ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
         ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),
+        ("Danh hiệu|Tỉnh duyệt", "LĐTT|Không", ("remark", "Tỉnh duyệt: Không")),
         ("Danh hiệu|Không đạt", "LĐTT|x", ("remark", "Không đạt: x")),
     ],
 )
@@ -196,6 +197,23 @@ def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, b
 def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below, is_asked):
     file = build_word_file("STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT", below)
     assert list_open_questions(check_list(sqlite_database, file)) == [("remark", below)] * is_asked
+
+
+def test_another_award_in_a_rows_remark_is_asked_about(sqlite_database):
+    rows = (f"Lê Văn An|{year}|CSTĐ cấp tỉnh|{remark}" for year, remark in ((2020, ""), (2021, "CSTĐ cơ sở")))
+    checked = check_list(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
+    assert list_open_questions(checked) == [("remark", "CSTĐ cơ sở")]
+
+
+def test_a_row_without_a_tick_in_a_column_of_approvals_is_asked_about(sqlite_database):
+    text = "Họ tên|Năm|Danh hiệu|UBND tỉnh tặng\nLê Văn An|2021|LĐTT|x\nLê Văn Ba|2021|LĐTT"
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
+
+
+def test_the_header_of_the_printed_page_can_put_the_table_in_doubt(sqlite_database):
+    book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT")
+    book.active.oddHeader.center.text, book.active.oddHeader.center.size = "DỰ THẢO", 14
+    assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "DỰ THẢO")]
 
 
 def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
