@@ -41,14 +41,14 @@ class Invariant(StrEnum):
 
 _STATEMENTS = {
     Invariant.ONE_VOICE: (
-        "A member has one voice on each item and a former member has none, so no count exceeds the electorate."
+        "A member has one vote on each item and a former member has none, so no count exceeds the electorate."
     ),
     Invariant.TWO_ACCOUNTS: (
         "Nobody, in person or through a substitute, gives themselves a role, signs or issues on paper what they "
         "drafted, or confirms a count that they entered. A parent unit cannot act for a unit under it in a "
         "round in which both take part. No administrator is a substitute."
     ),
-    Invariant.CONFIRM_WHAT_YOU_SAW: ("An act that names the revision it was shown is refused if that has changed."),
+    Invariant.CONFIRM_WHAT_YOU_SAW: ("An act with an expected revision is refused if the case has changed since."),
     Invariant.DATES_IN_ORDER: (
         "No decision is dated in the future, before its draft, or before what it rewards or changes."
     ),
@@ -70,7 +70,7 @@ _STATEMENTS = {
     Invariant.NOTICES_TRUE: (
         "No user's latest notice gives an outdated time, or asks them to sign a draft that has another signer."
     ),
-    Invariant.VISIBILITY: ("No list, search or export shows what the reader may not see on the case itself."),
+    Invariant.VISIBILITY: ("No page, search or export shows what the reader may not see on the case itself."),
     Invariant.WITHIN_ALLOWANCE: "No award goes over a binding allowance without a recorded reason.",
     Invariant.SAME_RULES: "Cases share a sitting or a decision only if the rules that it applies to them are equal.",
     Invariant.NOTHING_UNSEEN: (

@@ -152,7 +152,7 @@ class Form:
 
     @property
     def draft_edit(self) -> DraftEdit | None:
-        """The revisions of an autosaved form; None for any other form."""
+        """The draft revision that this tab loaded and the one that it saves now; None without autosave."""
         loaded, saving = (_parse_draft_revision(self.get_text(name)) for name in ("draft_loaded", "draft_revision"))
         return DraftEdit(loaded, saving) if loaded and saving else None
 

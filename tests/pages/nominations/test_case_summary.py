@@ -155,8 +155,8 @@ async def test_a_long_convening_form_says_that_it_checks_conditions_on_request(v
     records, office = populated.database.subject_records, populated.actor("so-noi-vu")
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     measure = Discipline("warning", date(2023, 6, 1))
-    records.declare("so-lao-dong", "f-warning", measure, PAPER, office, "declare-warning", populated.now)
-    records.confirm("so-lao-dong", "f-warning", office, "confirm-warning", populated.now)
+    records.declare("so-lao-dong", "f-waiting", measure, PAPER, office, "declare-waiting", populated.now)
+    records.confirm("so-lao-dong", "f-waiting", office, "confirm-waiting", populated.now)
 
     async def read_warning_and_offer(url):
         words = (await open_as(visitor, "thu-ky", url)).words
