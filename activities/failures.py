@@ -43,7 +43,7 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
 
 
 def is_stale(failure: BaseException) -> bool:
-    """Return whether the database refused a write because the workflow is behind."""
+    """Return whether the database refused a write because the workflow's state is older than the stored case."""
     return isinstance(find_refusal_in_causes(failure), StaleRevision)
 
 

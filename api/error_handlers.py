@@ -109,9 +109,11 @@ def _find_null_character(scope: Scope) -> Exception | None:
 
 
 async def _answer_error(request: Request, error: Exception) -> Response:
-    """Build the response to an error. If a lookup for it fails, report that failure, so as to reveal no hidden case.
+    """Build the response to an error, without ever raising.
 
-    Never raises: Starlette would call the handlers again, and they would wait for a body that is already read.
+    If a database lookup for the response fails, report that failure instead, because the original error could
+    reveal a hidden case. If this function raised, Starlette would call the handlers again, and they would wait for
+    a request body that is already read.
     """
     try:
         try:

@@ -15,7 +15,7 @@ def create_private_file(file: Path, text: str) -> None:
 
 
 def replace_file_atomically(file: Path, text: str) -> None:
-    """Write the file, or the one it links to. An existing file keeps its owner, group and mode."""
+    """Replace the file's content atomically, following symlinks. An existing file keeps its owner, group and mode."""
     file = file.resolve()
     temporary = file.with_name(f"{file.name}.new")
     temporary.unlink(missing_ok=True)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 
 def _read_version() -> str:
-    """Prefer a checkout's own file: the installed metadata is stale after another release is checked out."""
+    """Read the version from a checkout's pyproject.toml, or else from the installed metadata, which may be stale."""
     file = Path(__file__).parents[1] / "pyproject.toml"
     project = tomllib.loads(file.read_text("utf-8")).get("project", {}) if file.is_file() else {}
     return str(project["version"]) if project.get("name") == "suyton" else version("suyton")

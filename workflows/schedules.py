@@ -82,7 +82,7 @@ async def register_attributes_and_schedules(client: Client, *, tells_portal: boo
 
 
 async def list_missing_schedules(client: Client, *, tells_portal: bool) -> list[str]:
-    """List the ids of the schedules that Temporal lacks. It lists a new one only after a moment."""
+    """List the ids of the schedules that Temporal lacks. A new schedule appears in Temporal only after a delay."""
     present = {one.id async for one in await client.list_schedules()}
     return [name for name in _choose_schedules(tells_portal) if name not in present]
 

@@ -1,4 +1,4 @@
-"""The activity for reminders that no case's workflow has a timer for."""
+"""The activity that sends reminders about exemplars, which have no workflow timers."""
 
 from collections.abc import Callable
 from datetime import datetime

@@ -99,7 +99,7 @@ def _render_page(
     obstacle: DomainError | None = None,
     open_dossiers: Sequence[str] = (),
 ) -> Response:
-    """Render the pending count with the ``tally`` that it would give, and the form for the ``ballot`` that is due."""
+    """Render the paper count page: the unconfirmed count with its ``tally``, and the form to enter a count."""
     pending = find_pending_count(case.paper_counts)
     enter, confirm, refuse = SITTING_REQUESTS if isinstance(case, Sitting) else ROUND_REQUESTS
     voters, former = _list_present_and_former_voters(ctx, case) if isinstance(case, Sitting) else ([], [])

@@ -119,8 +119,8 @@ def add_case_creation_route(
 ) -> None:
     """Add the POST route that opens a case.
 
-    ``service`` selects the method that opens it. ``location`` is the new case's URL, relative to
-    the router. ``name`` is the route's, by default that of the case's first act.
+    ``service`` selects the method that opens the case. ``location`` is the new case's URL, relative to the router.
+    ``name`` is the route's name, and defaults to the name of the case's first act.
     """
 
     async def handle(
@@ -162,7 +162,7 @@ def _get_request_class(act_class: ActClass) -> AnyRequest:
 
 
 def _describe_responses(act_class: ActClass, status: int, *more: Error) -> ResponseDocs:
-    """Describe an act by an example receipt, its own refusals, and those that its procedure and its fields imply."""
+    """Build an act's OpenAPI responses: an example receipt, and every error that the act can return."""
     request = _get_request_class(act_class)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
     refusals = act_class.list_refusals()

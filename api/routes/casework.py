@@ -54,7 +54,10 @@ def get_officer(
 def list_officer_history(
     nomination_id: str, visibility: CallerVisibility, queries: CaseQueriesDep, page: OptionalPage
 ) -> Listed[SealedEntry]:
-    """List the changes of officer in order. They form their own chain, so the nomination's revision is unchanged."""
+    """List the changes of the nomination's officer in order.
+
+    They have their own audit chain, so they do not change the nomination's revision.
+    """
     case = _get_case_for_central_office(queries, visibility, nomination_id)
     return paginate_list(queries.list_chain_entries(build_casework_chain(case.id), visibility), page)
 
@@ -73,7 +76,7 @@ def list_possible_copies(
     database: DatabaseDep,
     page: OptionalPage,
 ) -> Listed[CopyHint]:
-    """List the duplicates in other units or years, as a hint for the appraiser. They never cause a refusal."""
+    """List dossiers of other units or years that this one may copy. They are a hint, and never cause a refusal."""
     case = get_visible_nomination(queries, visibility, nomination_id)
     return paginate_list(list_copy_hints(database, case, visibility, caller.actor, caller.at), page)
 

@@ -204,7 +204,7 @@ class SummaryBuilder:
 
 
 def _find_person_and_role(sealed: SealedEntry) -> tuple[str, str]:
-    """Return who signed, else who caused or made the entry; empty strings if it was the service."""
+    """Return the name and role of the entry's signer, else of who caused or made it; ("", "") for the system."""
     entry, cause, signature = sealed.entry, sealed.caused_by, sealed.signature
     if signature:
         return signature.name, Role.CHAIRMAN if signature.capacity == "chairman" else Role.VICE_CHAIRMAN

@@ -40,7 +40,7 @@ PASSWORD_SIGN_IN_ERRORS = (SignInRefused, errors.KeyNeeded, TooManyAttempts)
 
 
 async def _authenticate_by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
-    """Check login and password; raise KeyNeeded if the account has a passkey, which only the pages accept."""
+    """Check login and password; raise KeyNeeded if the account has a passkey, as passkeys work only on the pages."""
     account = await authenticate_with_password(request, credentials.login, credentials.password, now)
     if await run_in_threadpool(get_app_container(request).database.passkeys.has_passkey, account.id):
         raise errors.KeyNeeded()
@@ -222,8 +222,8 @@ def search_audit_log(
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
-    `account_id` finds the entries that a person made. `signer_id` finds the decisions that they
-    signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
-    names the signer of such an entry.
+    `account_id` finds the entries that a person made. `signer_id` finds one entry for each decision that a person
+    signed, whoever entered the signature, and omits entries that were corrected or annulled. In such an entry,
+    `signature` names the signer.
     """
     return Listed.from_page(queries.list_audit_entries(filters, page.cursor, page.limit))

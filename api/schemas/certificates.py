@@ -10,7 +10,7 @@ from suyton.domain.decision.revocation import RevocationSource
 
 @dataclass(frozen=True)
 class CertificateProblem:
-    """The refusal that a signature with a certificate would get now."""
+    """The error with which signing with this certificate would be refused now."""
 
     code: str
     detail: str

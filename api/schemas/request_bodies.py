@@ -177,7 +177,7 @@ class Explained(RequestBody):
 
 
 class Vote(RequestBody):
-    """A ballot paper: one choice for each nomination on it. ``rest`` answers those left out."""
+    """A ballot paper: one choice per nomination. ``rest`` is the choice for any nomination not in ``choices``."""
 
     choices: dict[Id, Choice]
     rest: Choice | None = None

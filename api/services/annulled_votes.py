@@ -1,4 +1,4 @@
-"""Marks annulled results from paper in the rounds and sittings that are shown."""
+"""Marks the annulled results of votes on paper in rounds and sittings, for display."""
 
 from dataclasses import replace
 from typing import TypeVar

@@ -51,7 +51,7 @@ class AwardLabelRefresher(PeriodicTask):
             self._has_read_archive = True
 
     def _add_former_labels(self) -> None:
-        """Add the awards and standards that only the rules of earlier cases still have."""
+        """Add labels for the awards and standards that exist only in the older rulebooks of stored cases."""
         archive = self._database.rulebooks
         loaded = {(one.pack_id, one.pack_sha256) for one in self._rulebooks.packs()}
         former = (archive.find_rulebook(*one) for one in sorted(archive.list_rulebooks_in_use() - loaded))

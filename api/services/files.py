@@ -124,7 +124,10 @@ class FileAccess:
         return self._store.open(sha256)
 
     def check_may_attach(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:
-        """Raise DocumentMissing unless each file is stored and readable by the user, as attaching shares it."""
+        """Raise DocumentMissing unless each file is stored and the user may read it.
+
+        Attaching a file shares it with the case's readers, so knowing its hash is not enough.
+        """
         now, hashes = datetime.now(UTC), [paper.sha256 for paper in papers]
         own = self._database.uploads.filter_uploaded_by(hashes, actor.account_id) if hashes else ()
         for one in hashes:
@@ -155,7 +158,10 @@ def _refers_to_file(value: object, sha256: str) -> bool:
 def open_decision_pdf(
     queries: CaseQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
 ) -> BinaryIO:
-    """Open that stage's PDF; raise Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreUnavailable."""
+    """Open the decision's PDF as of the given stage.
+
+    Raises Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreUnavailable.
+    """
     decision = get_visible_decision(queries, visibility, decision_id)
     document = map_files_by_stage(decision)[stage]
     if document is None:

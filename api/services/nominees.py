@@ -177,7 +177,11 @@ class NomineeFinder:
         return is_name_of_unit(name, self._units.get_history(self.unit_id).all_names, self._province.name)
 
     def _place(self, nominee: TypedNominee) -> TypedNominee:
-        """Set the nominee's home unit: the given one or, if the award allows, one named in its name or workplace."""
+        """Set the nominee's home unit.
+
+        Use the unit that was given. Otherwise use a unit named in the nominee's name or workplace, if the award
+        allows that or the nominee is that unit itself.
+        """
         typed = nominee.candidature
         unit_id, workplace = home_unit.find_named_unit(typed, self._unit_names)
         is_itself = bool(home_unit.find_unit_that_is_nominee(typed, self._unit_names))
@@ -194,6 +198,7 @@ class NomineeFinder:
         return replace(nominee, candidature=placed) if is_placed else nominee
 
     def _is_allowed(self, placed: Candidature) -> bool:
+        """Return whether the proposing unit may propose this award for a nominee of the candidature's home unit."""
         try:
             home_unit.check_may_propose_for_home_unit(placed, self._rules[placed.award_id], self._units)
         except DomainError:
@@ -201,6 +206,7 @@ class NomineeFinder:
         return True
 
     def _match(self, nominee: TypedNominee) -> NomineeMatch:
+        """Match the nominee against the records of their unit."""
         identity = nominee.to_identity()
         candidates = self._candidates.list_for(identity)
         match = match_identity(identity, candidates)
@@ -239,7 +245,7 @@ def _as_proposer_itself(typed: Candidature) -> Candidature:
 
 
 def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: str) -> bool:
-    """Return whether a person or household that is new to its unit's records may be on those of another unit."""
+    """Return whether a person or household without a record in their own unit may have one in ``unit_id``."""
     if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
         return False
     here = TypedNominee(candidature, True).to_identity()

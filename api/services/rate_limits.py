@@ -70,7 +70,10 @@ class RateLimit:
                     bucket.tokens += 1
 
     def get_attempt_lock(self, caller: str) -> asyncio.Lock:
-        """Return a caller's lock, without which concurrent correct attempts would exhaust the failure limit."""
+        """Return the lock that serialises a caller's attempts.
+
+        Without it, concurrent correct attempts would exhaust the limit on failures.
+        """
         return self._turns.setdefault(caller, asyncio.Lock())
 
     def _consume_or_get_wait_seconds(self, caller: str) -> int:

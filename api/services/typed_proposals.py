@@ -60,7 +60,10 @@ def match_achievement(database: Database, candidature: Candidature) -> Candidatu
 
 
 def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
-    """Raise the attempt number past stored cases that were cancelled for the office's error or cover another period."""
+    """Return the candidature with the attempt number that its nomination should use.
+
+    Skip each number whose stored case was cancelled for the office's error or covers another period.
+    """
     as_released = replace(candidature, keeps_long_id=True)
     id_, long_id = candidature.nomination_id, as_released.nomination_id
     found = database.case_queries.find_current_nominations([id_, long_id])
@@ -106,7 +109,7 @@ def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: st
 
 
 def suggest_fix_for_all_caps_name(candidature: Candidature, typed_name: str) -> str:
-    """Return the usual spelling of a name typed in capitals, unless a record supplies one."""
+    """Return the usual spelling of a name typed in capitals; "" if it needs no fix or a record supplies the name."""
     typed = " ".join(typed_name.split())
     if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(typed):
         return ""

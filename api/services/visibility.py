@@ -63,7 +63,7 @@ def may_see_service_health(actor: Actor, at: datetime) -> bool:
 def get_staff_province_id(provinces: Iterable[Province], actor: Actor, at: datetime) -> str:
     """Return the province where the user is central staff or administrator; else raise Unknown.
 
-    All of them may read its staff list, since its audit log shows them the same.
+    These users may read the province's staff list, since its audit log already shows them the same data.
     """
     roles = (Role.ADMINISTRATOR, *CENTRAL_ROLES)
     scope_ids = {scope for role in roles for scope in actor.scopes(role, at)}
@@ -150,7 +150,11 @@ def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
 
 
 def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nomination:
-    """Hide central offices' notes from the unit; from other readers, all that could reveal the nominee's record."""
+    """Redact a nomination for the reader.
+
+    The central offices see everything. The nominating unit does not see the central offices' notes. Other readers
+    see nothing that could reveal the nominee's record.
+    """
     if visibility.can_read_whole_province(nomination.province_id):
         return nomination
     if may_read_unit_data(visibility, nomination.unit_id):
@@ -289,8 +293,8 @@ def select_units_to_search(
 ) -> tuple[list[str], bool]:
     """Return the units whose records to search, and whether to include their people.
 
-    These are the given unit or the user's own, with people; otherwise every visible unit, without.
-    Ended units count, and a unit includes those merged into it.
+    If a unit is given or the user is a unit officer, return that unit or the user's units, plus the units merged
+    into them, and True. Otherwise return every visible unit and False. Ended units are included.
     """
     named = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
     day = to_local_date(at)
@@ -311,7 +315,10 @@ def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Acto
 
 
 def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
-    """Log that the user saw a disciplinary measure, unless they are the subject's unit officer in their own right."""
+    """Log that the user saw a disciplinary measure, unless they are an officer of the subject's unit.
+
+    Only the user's own roles count for that exemption.
+    """
     if not actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
         readers.log_discipline_record_read(subject_id, actor.account_id, to_local_date(at))
 
@@ -329,7 +336,7 @@ def get_own_signing_batch(batches: SigningBatches, actor: Actor, batch_id: str) 
 
 
 def get_visible_subject_record(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectRecord:
-    """Load a subject's record with only the facts that count; raise Unknown if the user may not read it."""
+    """Load a subject's record with only its confirmed or decided facts; raise Unknown if the user may not read it."""
     check_visible(may_read_unit_data(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
     return redact_holds_in_subject_record(records.record(subject_id, None, visibility.record_unit_ids), visibility)
 
@@ -352,7 +359,9 @@ def log_verdict_read(database: Database, record: SubjectRecord, actor: Actor, at
 def read_nominee_record(
     records: SubjectRecords, nomination: Nomination, visibility: Visibility, until: datetime | None
 ) -> SubjectRecord:
-    """Load the nominee's record; it is empty before their first nomination, and for a proposer who may not read it.
+    """Load the nominee's record.
+
+    It is empty before the nominee's first nomination, or if the proposer may not read it.
 
     Raises:
         Unknown: the reader may not read the records of the nominating unit.

@@ -6,5 +6,5 @@ from suyton.ports.repositories import RulesInForce
 
 
 def get_year_under_review(rules: RulesInForce, today: date) -> int:
-    """Return the first year that is still open for proposals; after New Year, that is the one that has ended."""
+    """Return the first year that is still open for proposals; just after New Year, that is the previous year."""
     return rules.list_open_award_years(today)[0]

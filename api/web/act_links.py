@@ -48,7 +48,7 @@ _SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQU
 
 @dataclass(frozen=True)
 class ActLink:
-    """An act and the request that does it."""
+    """An act, and the HTTP request that performs it."""
 
     act: str
     title: str

@@ -21,7 +21,7 @@ class Colleagues(Protocol):
     """The simulated users of a demonstration, who act through the JSON API."""
 
     def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
-        """Perform each task before reading the next, for one caller at a time; return why one failed, if any did."""
+        """Perform the tasks one by one, for one caller at a time; return why a task failed, if one did."""
         ...
 
     def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes: ...

@@ -1,4 +1,4 @@
-"""Gives each field in the OpenAPI document its description, from where its meaning is written down.
+"""Adds a description to each field in the OpenAPI document, from attribute docstrings and description tables.
 
 That is, in this order: its attribute docstring, its ``Field``, its class's table in ``field_descriptions.toml``, and
 the table ``any`` of that file, for names that mean the same in every schema.
@@ -97,7 +97,7 @@ def _list_route_classes(routes: Iterable[APIRoute]) -> Iterator[type]:
 
 @cache
 def _read_attribute_docstrings(module_name: str) -> Mapping[tuple[str, str], str]:
-    """Map class and field name to the string below the field, which Python does not keep at run time."""
+    """Map class and field names to attribute docstrings, read from the source as Python drops them at run time."""
     if module_name.partition(".")[0] not in {"api", "suyton", "workflows"}:
         return {}
     found = {}

@@ -206,7 +206,10 @@ def build_openapi_document(app: FastAPI, more_examples: dict[str, object]) -> di
 
 
 def _mark_sent_fields_required(document: dict[str, Any]) -> None:
-    """Mark the fields of responses as required: one with a default is sent too. Requests keep theirs optional."""
+    """Mark response fields as required, since even a field with a default is always sent.
+
+    Schemas that requests also use are left unchanged.
+    """
     schemas, operations = document["components"]["schemas"], _list_operations(document)
     in_requests = _collect_schema_names(schemas, [one.get("requestBody") for one in operations])
     for name in _collect_schema_names(schemas, _list_responses(document)) - in_requests:
@@ -284,7 +287,8 @@ def _list_all_errors(route: APIRoute, spec: dict[str, Any]) -> Iterator[Error]:
 def _add_error_responses(route: APIRoute, spec: dict[str, Any], shared: dict[str, Any]) -> None:
     """Add a route's error responses as references to `shared`, which holds each distinct response once.
 
-    An operation lists the statuses of its own errors. Those of every act or read are its ``default`` response.
+    Each status of the route's own errors gets a response. The errors that all acts or reads share go under
+    ``default``, unless their status has a response already.
     """
     raised = set(_list_all_errors(route, spec))
     own_statuses = {STATUSES[error.code] for error in raised.difference(_COMMON_ERRORS)}
@@ -300,7 +304,7 @@ def _add_error_responses(route: APIRoute, spec: dict[str, Any], shared: dict[str
 
 
 def _extend_case_schemas(schemas: dict[str, Any]) -> None:
-    """Make the schema of a case with its next acts refer to the case's, instead of repeating its fields."""
+    """Make each "case with next acts" schema refer to the plain case's schema, instead of repeating its fields."""
     for name, base in _CASES_WITH_ACTS.items():
         own = {"type": "object", "properties": {"next_acts": schemas[name]["properties"]["next_acts"]}}
         schemas[name] = {
@@ -310,7 +314,7 @@ def _extend_case_schemas(schemas: dict[str, Any]) -> None:
 
 
 def _drop_generated_titles(document: dict[str, Any]) -> None:
-    """Drop the titles that only repeat a name. Client generators name classes after those of inline objects."""
+    """Drop the schema titles that only repeat a name, since client generators would name classes after them."""
     schemas = document["components"]["schemas"].values()
     parameters = (one for spec in _list_operations(document) for one in spec.get("parameters", ()))
     for field in (

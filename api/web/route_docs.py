@@ -39,7 +39,7 @@ UPLOAD_ERRORS = (faults.RequestRefused, faults.RequestTooLarge, faults.RequestTo
 
 
 def describe(example: Any, *raised: Error, status: int = 200) -> ResponseDocs:
-    """Describe a route by an example of its result, and by its errors."""
+    """Build a route's OpenAPI ``responses`` from an example result and the errors that the route can return."""
     content = {"application/json": {"example": to_jsonable_python(example)}}
     return {status: {"content": content}, **describe_errors(*raised)}
 

@@ -86,14 +86,14 @@ def get_json_routes(request: Request) -> Sequence[JsonRoute]:
 
 
 def is_api_call_outside_api(request: Request) -> bool:
-    """Return whether a program, with a token or JSON and without cookies, has asked for a page's URL."""
+    """Return whether an API client (token or JSON, and no cookies) has requested the URL of an HTML page."""
     headers = request.headers
     is_program = headers.get("authorization", "").startswith("Bearer ") or "json" in headers.get("content-type", "")
     return is_program and not request.cookies and not request.url.path.startswith(JSON_PATH_PREFIXES)
 
 
 def find_nearest_api_path(request: Request) -> str:
-    """Return the path of the operation that a misspelt path, or one without the prefix, may mean; else ""."""
+    """Return the API path that a misspelt or unprefixed path probably means, or "" if there is none."""
     path = request.url.path
     given = re.sub(r"^(/api)?(/v[0-9]+)?/", "", path).split("/")
     if len(path) > MAX_COMPARED_PATH_LENGTH or not (path.isprintable() and all(given)):

@@ -162,7 +162,7 @@ def _adapt_operation(spec: Json, schemas: Json, example: Json | None) -> None:
 
 
 def _build_proposal_form(fields: Json) -> Json:
-    """List the commonest fields and documents, since Swagger UI shows only those that a schema names."""
+    """Build the proposal form's schema with the commonest fields and files; Swagger UI shows only named fields."""
     texts = {name: fields[name] | {"default": value} for name, value in PROPOSAL_EXAMPLE.items()}
     file = {"type": "string", "format": "binary"}
     minutes = {"selection_minutes": file | {"description": "Needed if `kind` is `merit`."}}

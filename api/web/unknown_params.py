@@ -1,4 +1,4 @@
-"""Decides about query parameters that a JSON operation would drop: most are ignored, misleading ones refused."""
+"""Handles query parameters that a JSON operation does not know: ignores most, and refuses misleading ones."""
 
 import re
 from collections.abc import Collection, Iterable, Sequence, Set
@@ -64,7 +64,10 @@ def reject_conflicting_filters(request: Request, single_valued: Iterable[str]) -
 
 
 def list_empty_ids(request: Request, known: Collection[str]) -> list[str]:
-    """List the ids that filter nothing because they are empty. Generated clients send them, so they are not refused."""
+    """List the names of the id query parameters that were sent empty, and so filter nothing.
+
+    They are not refused, because generated clients send them.
+    """
     ids = (name for name in request.query_params if name.endswith("_id") or name in {"case", "chain"})
     return [name for name in ids if name in known and not request.query_params[name]]
 

@@ -96,7 +96,7 @@ class Section:
         return self.get_tables(name) if self.has_key(name) else ()
 
     def list_inner_tables(self, name: str) -> tuple["Section", ...]:
-        """List the tables at a key, without marking it as read. Any other value has none."""
+        """List the TOML tables at a key, without marking the key as read; empty if its value is not a table."""
         value, path = self._values[name], self.format_key_path(name)
         items = (
             {f"{path}[{number}]": one for number, one in enumerate(value, 1)}

@@ -112,8 +112,8 @@ def _record_outcome(stores: Stores, job: Job, failure: str) -> None:
 def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     """Back up the running service into a new subfolder of ``folder``. Raises CannotStart.
 
-    With ``keep_days``, older backups are then removed, as are documents that the service destroyed
-    before that time.
+    With ``keep_days``, also remove the backups older than that, and the copies of documents that the service
+    destroyed more than that many days ago.
     """
     backup_dir, damaged = write_backup_folder(stores, folder, must_be_sound=True)
     may_lack_documents = False
@@ -174,7 +174,8 @@ def describe_main_database(stores: Stores) -> str:
 def _prune_backups(folder: Path, age: timedelta, *, keep_documents: bool) -> None:
     """Remove backups and documents older than ``age``, and interrupted backups.
 
-    A lost document looks like a destroyed one, so ``keep_documents`` saves what may be its only copy.
+    ``keep_documents`` keeps all documents: one that the service has lost looks like one that it destroyed, and the
+    backup may have the only copy.
     """
     now = datetime.now(UTC).timestamp()
 

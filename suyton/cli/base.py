@@ -28,7 +28,7 @@ reason_option = click.option("--reason", required=True, help="Recorded in the au
 
 
 class StrictCommand(click.Command):
-    """A command that accepts unique prefixes of its options, and no option as another's value."""
+    """A command that accepts unique prefixes of its options, and never reads an option as another option's value."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         options = [one for one in self.get_params(ctx) if isinstance(one, click.Option)]
@@ -49,9 +49,9 @@ class StrictCommand(click.Command):
 
 
 class CommandGroup(StrictCommand, click.Group):
-    """A group whose ``lazy_commands`` map a name to ``module:attribute`` and a summary.
+    """A command group that imports its ``lazy_commands`` (name to ``module:attribute`` and summary) on demand.
 
-    In the help, each of the ``headings`` stands above the command of that name.
+    ``headings`` maps a command's name to the section heading that the help prints above it.
     """
 
     command_class = StrictCommand

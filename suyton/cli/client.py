@@ -194,7 +194,7 @@ def _format_awaited(terminal: Terminal, awaited: Mapping[str, Any]) -> str:
 
 
 def _format_actor(terminal: Terminal, line: Mapping[str, Any]) -> str:
-    """Return who made an audit entry; for a signature entered by the office, both people."""
+    """Format the actor of an audit entry; for a signature that the office entered, name signer and enterer."""
     signature = line.get("signature") or {}
     if signature.get("entered_by"):
         return terminal.format_signer_and_enterer(signature)

@@ -33,7 +33,10 @@ def doctor(environ: Mapping[str, str], backups: Path | None, home: Path) -> int:
 
 
 def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
-    """Print each check's diagnoses as soon as it ends, and yield their severities. A common cause is printed once."""
+    """Print each check's diagnoses when it ends, and yield their severities.
+
+    A cause that several checks share is printed only once.
+    """
     first_with_cause: dict[str, str] = {}
     for name, check in checks.items():
         title, diagnoses = format_console_message(f"console.doctor.check.{name}"), list[Diagnosis]()

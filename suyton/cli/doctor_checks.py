@@ -334,7 +334,7 @@ def _bracket_ipv6(host: str) -> str:
 
 
 def _once(open_resource: Callable[[], T]) -> Callable[[], T]:
-    """Cache the result, and the error too, so that only the first check waits for a server that does not answer."""
+    """Wrap a function to cache its result or its error, so that only the first check waits for a dead server."""
 
     @cache
     def attempt() -> T | Exception:

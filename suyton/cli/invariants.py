@@ -58,7 +58,7 @@ def _repair_violation(database: Database, violation: Violation) -> None:
 
 
 def accept_violation(database: Database, code: str, reason: str) -> int:
-    """Mark a violation as reviewed, so that it is no longer listed; return 2 if that is refused."""
+    """Mark a violation as reviewed, so that it is no longer listed; return exit status 2 if that is refused."""
     found = next((one for one in database.consistency.find_violations() if one.code == code), None)
     if found is None:
         return _print_error(f"No violation has the code {code}. `suyton verify invariants` lists them.")

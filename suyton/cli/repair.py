@@ -144,7 +144,7 @@ async def repair_cases(
 
 
 def find_lists_with_missing_messages(database: Database, settling: timedelta = SETTLING_TIME) -> tuple[CaseGap, ...]:
-    """List the rounds, sittings and decisions that finished with a nomination but stored no message to tell it."""
+    """List the rounds, sittings and decisions that failed to store the message with a nomination's result."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
     senders -= {one.sender for one in database.messages.list_backlogs()}
     return tuple(CaseGap(one, Gap.STRANDED, 0) for one in sorted(senders))

@@ -204,9 +204,9 @@ async def _serve_until_stopped(
 
 
 async def _void_keyless_ballots(container: Container, options: ServeOptions) -> None:
-    """Void the ballots that have lost their key, as after a restore, by running the steps of `suyton repair`.
+    """Void the ballots whose key is lost, as after a restore, by running the steps of `suyton repair`.
 
-    It is repeated, because a process that has just started may be too busy to answer in time.
+    The repair is repeated, because a process that has just started may be too busy to answer in time.
     """
     for _ in range(REPAIRS_AFTER_START):
         with contextlib.suppress(RPCError, WorkflowFailureError):

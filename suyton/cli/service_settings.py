@@ -66,7 +66,7 @@ def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str
 
 
 def _read_embedded_settings(home: Path) -> dict[str, str]:
-    """Read the embedded service's saved settings; empty unless it runs, since its old ports may be in other use."""
+    """Read the embedded service's saved settings; empty if it is stopped, as other programs may now use its ports."""
     if not (home / SETTINGS_FILE).exists():
         return {}
     try:

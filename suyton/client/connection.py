@@ -18,7 +18,10 @@ Json = dict[str, Any]
 
 
 class Refused(Exception):
-    """The service refused a request: `code`, `facts`, `lists` and `next_steps` are for code, `sentence` for people."""
+    """The service refused a request.
+
+    `sentence` is the message for people. `code`, `facts`, `lists` and `next_steps` are machine-readable details.
+    """
 
     def __init__(self, path: str, status: int, problem: Json) -> None:
         self.status = status

@@ -42,8 +42,8 @@ class Suyton(ServiceConnection, OperationGroups):
     ) -> None:
         """Connect with an API token; `language` (`vi` or `en`) is the language of the messages.
 
-        With `job`, idempotency keys are derived from that name instead of being random. A script that is run again
-        under the same name then gets the receipts of the acts that are done, and goes on from there.
+        With `job`, idempotency keys are derived from that name instead of being random. A script that is rerun with
+        the same `job` then gets the earlier receipts for its finished acts, and performs only the remaining ones.
         """
         super().__init__(address, transport=transport)
         bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}

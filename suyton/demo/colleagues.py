@@ -1,4 +1,4 @@
-"""The demonstration's other people, who do their part of a visitor's tour through the JSON API."""
+"""Simulated users who perform their tasks through the JSON API while a visitor takes the demo tour."""
 
 from collections.abc import Iterable
 from dataclasses import asdict

@@ -12,7 +12,7 @@ CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu min
 
 
 def prove_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
-    """Let the unit declare what its record lacks for the award, and the standing body confirm it."""
+    """Have the unit declare the facts that its record lacks for the award, and the standing body confirm them."""
     path, unit = f"/subjects/{unit_id}", player.site.get_or_sign_in_user(unit_id)
     attestations = ATTESTATIONS_BY_AWARD[award_id]
 

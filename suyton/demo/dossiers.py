@@ -36,7 +36,7 @@ AWARD_PERCENTAGES = {
 
 
 class Fate(StrEnum):
-    """The event scripted for a dossier, which occurs if it reaches that stage."""
+    """The event that the demo scripts for a dossier. It occurs only if the dossier reaches the stage for it."""
 
     NOTHING = "nothing"
     RETURNED = "returned"
@@ -106,7 +106,7 @@ def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
 
 
 def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
-    """Return the award's route for this kind; ``within`` prefers the one for subjects inside a unit."""
+    """Return the award's route for this type of commendation; ``within`` prefers the route for nominees in a unit."""
     routes = {one["within"]: one for one in award["routes"] if one["kind"] == kind}
     found: Json = routes.get(within, routes[False])
     return found
@@ -144,7 +144,10 @@ def generate_dossiers(
 
 
 def _list_nominable_subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
-    """List the names that a unit can nominate for a claim; an empty name means the unit itself."""
+    """List the nominee names that a unit can propose for this award and kind of nominee.
+
+    An empty string in the result means that the unit nominates itself.
+    """
     title = "bà" if name.split()[1] in FEMALE_MIDDLE_NAMES else "ông"
     match claim.subject_kind, claim.award_id:
         case "individual", _:

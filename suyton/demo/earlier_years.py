@@ -88,7 +88,7 @@ def _invent_honour(award_id: str, year: int, body: str) -> Honour:
 
 
 def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> bytes:
-    """Write invented rows as the list that an office would send."""
+    """Write invented rows as the CSV file that an office would import."""
     text, unit_names = StringIO(), {unit.id: unit.name for unit in units}
     writer = csv.writer(text)
     writer.writerow(_HEADINGS)
@@ -110,7 +110,7 @@ def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> 
 
 
 def import_demo_history(database: Database, store: DocumentStore, demo: ProvinceFile, last_year: int) -> None:
-    """Import the years up to ``last_year`` as the standing body, at once, since no worker runs yet."""
+    """Import the years up to ``last_year`` as the standing body, synchronously, since no worker is running yet."""
     imports, rows = database.history_imports, invent_history(demo.units, last_year)
     file = store.put(BytesIO(format_history_as_csv(rows, demo.units)), "text/csv", "khen-thuong.csv", "history_list")
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1))

@@ -77,7 +77,7 @@ def _list_required_papers(award: Json, award_route: Json, ground_id: str) -> Ite
 
 
 def build_subject_id(dossier: Dossier) -> str:
-    """Build the id of a dossier's subject; it is empty for the unit itself."""
+    """Build the id of a dossier's nominee; return "" if the unit nominates itself."""
     name = dossier.subject_name
     return "-".join(fold_for_search(f"{dossier.unit_id} {name}").split()) if name else ""
 

@@ -37,7 +37,7 @@ class RoundScript:
 
 @dataclass(frozen=True)
 class SittingScript:
-    """A sitting's attendance, no votes and written opinions; ``votes`` are the expected totals."""
+    """A sitting's scripted attendance, “no” votes and written opinions; ``votes`` are the expected totals."""
 
     members: int
     present: tuple[str, ...]

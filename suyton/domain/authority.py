@@ -94,7 +94,10 @@ class Actor:
         return self.held(role, scope_id, at) is not None
 
     def held(self, role: Role, scope_id: str, at: datetime) -> Appointment | None:
-        """Find the live appointment for this role and scope, preferring own, then substitute, then inherited ones."""
+        """Find the live appointment for this role and scope.
+
+        The actor's own appointment is preferred, then one as a substitute, then one inherited as a parent unit.
+        """
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: (one.inherited_from != "", one.in_place_of != ""), default=None)
 
@@ -113,7 +116,7 @@ class Actor:
         return replace(self, appointments=tuple(held for held in self.appointments if held.is_own))
 
     def among_units(self, unit_ids: Iterable[str], at: datetime) -> "Actor":
-        """Return the actor without roles inherited as a parent unit, if they are an officer of one of these units."""
+        """Drop the roles inherited as a parent unit if the actor is directly an officer of one of these units."""
         direct = self.without_inherited_roles()
         return self if set(direct.scopes(Role.UNIT_OFFICER, at)).isdisjoint(unit_ids) else direct
 
@@ -140,9 +143,9 @@ class Capacity:
 
 @dataclass(frozen=True)
 class Author:
-    """Who really did an act: the account, the person it stood in for, and the unit from which it inherited the role.
+    """Who did an act: the account, the absent user it substituted for, and the parent unit that gave it the role.
 
-    Every rule that needs two people compares authors, never account ids.
+    Every rule that requires two different people compares authors, never account ids.
     """
 
     account_id: str

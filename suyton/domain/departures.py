@@ -21,7 +21,7 @@ class ExceptionKind(StrEnum):
 
 @dataclass(frozen=True)
 class Departure:
-    """Declares that an act is an exception of this kind: always, or if its audit entry meets the conditions."""
+    """Declares that an act goes into the auditors' report of exceptions, always or only with a given fact or stage."""
 
     kind: ExceptionKind
     fact: str = ""

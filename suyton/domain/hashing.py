@@ -11,7 +11,7 @@ def hash_text(text: str) -> str:
 
 
 def shorten_id(id_: str, max_bytes: int) -> str:
-    """Return an id that fits as it is, and otherwise its beginning with a hash of the whole."""
+    """Return the id unchanged if it fits in ``max_bytes``; otherwise truncate it and append a hash of the full id."""
     if len(id_.encode()) <= max_bytes:
         return id_
     digest = f"-{hash_text(id_)[:16]}"

@@ -38,7 +38,7 @@ class PlannedLeaving:
     def list_successor_requests(
         self, request: DismissPerson | ReadmitPerson, person: Person, at: datetime
     ) -> Iterator[tuple[str, OnPerson]]:
-        """Withdraw the successors' roles, and assign them from the new day if there is one."""
+        """Yield the requests that end the successors' roles and, if the last day was moved, assign the roles again."""
         last_day = to_local_date(self.closes_at) - _DAY
         for one in self.successors:
             yield one.account_id, Relieve(request.actor, one.office, request.reason, last_day)

@@ -7,7 +7,7 @@ from suyton.domain.names import canonicalize_name
 
 
 def group_namesakes(names: Mapping[str, str]) -> list[list[str]]:
-    """Group the ids that share a name; ids with a name of their own are left out."""
+    """Group the ids of people who share a name. Ids with a unique name are left out."""
     groups: dict[str, list[str]] = {}
     for id_, name in names.items():
         groups.setdefault(canonicalize_name(name), []).append(id_)
@@ -15,10 +15,10 @@ def group_namesakes(names: Mapping[str, str]) -> list[list[str]]:
 
 
 def tell_namesakes_apart(names: Mapping[str, str], details: Mapping[str, Sequence[str]]) -> dict[str, str]:
-    """Add to each namesake, in brackets, the first of their details that none of the others has.
+    """Return the names by id, adding to each shared name, in brackets, a detail that none of its namesakes has.
 
-    ``details`` lists the same kinds for everyone, the most telling first; a detail may be empty. Whoever has no detail
-    of their own gets all that they have.
+    ``details`` has the same kinds of detail for each id, in order of preference; a detail may be empty. A person
+    without a unique detail gets all of their details.
     """
     labels = dict(names)
     for ids in group_namesakes(names):

@@ -180,7 +180,7 @@ class Person:
         return tuple(one for one in self.offices if not _has_appointment_ended(one, at))
 
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Return whether this person may stand in; auditors and administrators, who handle no cases, may not."""
+        """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
@@ -480,7 +480,7 @@ _DAY = timedelta(days=1)
 
 
 def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
-    """Return whether the absent person's audit entries cover the substitute's whole period."""
+    """Return whether the audit log has an absence that names this substitute and covers their whole period."""
     appointment = stand_in.held
     return any(
         one.tag == ABSENCE_TAG

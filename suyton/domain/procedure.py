@@ -147,7 +147,7 @@ def define_transition(
     notice: str = "",
     blocks: bool = True,
 ) -> Transition[ActT, StageT]:
-    """Define a row of a procedure. ``departure`` has no default, so that no act escapes the exceptions unnoticed."""
+    """Define a row of a procedure. ``departure`` is required, so every act says whether auditors list it."""
     departures = departure if isinstance(departure, tuple) else (departure,)
     return Transition(
         act,
@@ -219,7 +219,7 @@ class Procedure(Generic[ActT, StageT]):
         return {row.tag: row.act for row in self.transitions}[tag]
 
     def check_proved(self, actor: Actor) -> None:
-        """Raise KeyNeeded if the acts are binding and the actor has yet to use their passkey."""
+        """Raise KeyNeeded if this procedure's acts need a passkey and the actor has not confirmed with one yet."""
         if self.binds and actor.is_unproved:
             raise errors.KeyNeeded()
 

@@ -97,7 +97,10 @@ def find_holding_chain(nomination: Nomination) -> str | None:
 
 
 def find_awaited_chain(nomination: Nomination) -> str:
-    """Return the audit chain of the list for which a nomination waits, also before and after its ballot; or nothing."""
+    """Return the audit chain of the round, sitting or decision that the nomination is waiting for, or "".
+
+    Unlike `find_holding_chain`, this also returns the round before and after its ballot.
+    """
     if nomination.stage in {NominationStage.IN_BLOC, NominationStage.AWAITING_FRESH_BALLOT, NominationStage.ACCLAIMED}:
         return f"round:{nomination.round_id}"
     return find_holding_chain(nomination) or ""
@@ -117,7 +120,7 @@ def list_messages_of_nomination(before: Nomination, after: Nomination) -> Iterat
 
 
 def find_reply_to_refused_act(nomination: Nomination, refused: ListAct) -> Message | None:
-    """Return the withdrawal to send to a list whose act to add the nomination was refused; else None."""
+    """Return a withdrawal message for a list whose act to add this nomination was refused; None for other acts."""
     if refused.act in PLACING_ACTS and find_holding_chain(nomination) != refused.source:
         return build_withdrawal(nomination, refused.source, refused.key)
     return None

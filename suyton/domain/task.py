@@ -38,7 +38,7 @@ class Task:
 
     @property
     def piece(self) -> "tuple[str, str] | Task":
-        """The key for counting tasks: tasks that are completed together by one paper share a key."""
+        """The key by which tasks are counted. Tasks that one paper completes together share a key and count once."""
         return (self.act, self.scope_id) if self.act in SETTLED_TOGETHER else self
 
 

@@ -19,7 +19,7 @@ from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
 
 @dataclass(frozen=True)
 class UndoRule:
-    """Which earlier act of its audit chain an undo reverses: the last with one of ``tags`` that is not undone yet."""
+    """Says which earlier entry of the audit chain an undo reverses: the latest with one of ``tags`` not yet undone."""
 
     tags: Collection[str] = ()
     """Empty if the undo's own name and facts say what it reverses."""
@@ -54,7 +54,7 @@ LINKED_TAGS = frozenset(tag for undo, rule in UNDO_RULES.items() for tag in (und
 
 @dataclass(frozen=True)
 class LinkedAct:
-    """Another entry of the same audit chain."""
+    """The audit entry at the other end of an undo link: the undone act, or the act that undid it."""
 
     sequence: int
     """Its number in the chain."""

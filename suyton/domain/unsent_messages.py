@@ -1,4 +1,4 @@
-"""Derives, for the upgrade, the messages that releases up to 1.2.0 had not delivered. They stored none.
+"""Derives, during the upgrade, the messages that releases up to 1.2.0 had not delivered and did not store.
 
 Each function gets a list and the nominations that may still await it, and yields only what their stages show to be
 missing. A message that repeats a recorded act is dropped by its key.
@@ -29,7 +29,10 @@ _BLOC_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationSt
 def list_unsent_acts_of_round(
     round_: BlocRound, nominations: Sequence[Nomination], changed_ids: Collection[str], rulebook: Rulebook | None
 ) -> Iterator[AddressedAct]:
-    """Yield a round's missing acts. ``changed_ids`` have an audit entry since the round reached its stage."""
+    """Yield the acts that a round has not delivered to its nominations.
+
+    ``changed_ids`` are the nominations that have a new audit entry since the round reached its current stage.
+    """
     is_voting, tally = round_.stage is RoundStage.BALLOTING, round_.tally
     candidates = {line.nomination_id for line in tally.lines} if tally and tally.quorum_met else set()
     results = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
@@ -70,7 +73,7 @@ def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> List
 
 
 def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
-    """Yield the missing acts for the nominations that a sitting has reserved, or that still await it."""
+    """Yield the acts that a sitting has not delivered to the nominations that it reserved or that still wait for it."""
     ids, listed = [one.id for one in reserved], {one.nomination_id for one in sitting.all_items}
     waiting = (one.id for one in reserved if one.stage is NominationStage.AWAITING_COUNCIL)
     acts = [*sitting_outcomes.list_acts_on_listing(sitting, waiting)]

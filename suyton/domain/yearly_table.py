@@ -72,7 +72,7 @@ CategoryCounts = Mapping[HonourCategory, int] | Mapping[MovementCategory, int]
 
 @dataclass(frozen=True)
 class TableLine:
-    """A row or a column, as a filter. An empty field matches everything."""
+    """A row or column of a yearly table, defined as a filter on what it counts. An empty field matches everything."""
 
     number: str
     """Its number in the table. A row without one is a heading and counts nothing."""
@@ -92,7 +92,7 @@ class TableLine:
 
     @property
     def narrows(self) -> Mapping[str, tuple[str, ...]]:
-        """The accepted values of each field that it filters on."""
+        """The line's non-empty filters, as the accepted values by field name."""
         field_names = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
         return {name: getattr(self, name) for name in field_names if getattr(self, name)}
 

@@ -15,7 +15,7 @@ def build_case_history_paper(
     office: IssuingOffice,
     term: Callable[[str, str], str],
 ) -> Content:
-    """Build the paper. It is dated by its last entry, so that an unchanged case gives the same paper on any day."""
+    """Build a case's history paper, dated by its last audit entry so that an unchanged case gives the same paper."""
     last_at = entries[-1][2].at.astimezone(HANOI)
     return {
         "title": title,

@@ -117,7 +117,7 @@ def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, 
 
 
 def _list_default_copy_recipients(decision: Decision, office: IssuingOffice) -> tuple[str, ...]:
-    """List who gets a copy; fewer for a submission, which is not public and whose addressee needs none."""
+    """List the default recipients of copies. A submission to a higher level is not public, so it has fewer."""
     if decision.kind is not DecisionKind.FORWARD:
         return office.copies_to
     return (office.standing.name, *(one for one in office.copies_to if one.startswith("Lưu")))

@@ -21,7 +21,7 @@ from suyton.papers.phrases import (
 def build_prize_money_table(
     decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, decision_date: date
 ) -> Content:
-    """Build the table with the base wage fixed at signing; for older decisions, that on ``priced_on``."""
+    """Build the prize table with the base wage stored at signing or, for older decisions, the wage on ``priced_on``."""
     rule = rulebook.award(decision.award_id)
     known = find_base_wage(rulebook.base_wages, priced_on)
     wage = decision.wage_vnd or (known.vnd if known else 0)

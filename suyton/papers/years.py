@@ -13,7 +13,10 @@ def format_year_span(case: Nomination | BlocRound, years_before: int = 0) -> str
 
 
 def format_award_year(case: Nomination | BlocRound, years_before: int = 0) -> str:
-    """Return what follows the word “năm”, also in a province's templates: ``2026`` or ``học 2025-2026``."""
+    """Format the year to follow the word “năm”: ``2026``, or ``học 2025-2026`` for a school year.
+
+    Provinces' own templates also put this text after “năm”.
+    """
     span = format_year_span(case, years_before)
     return f"học {span}" if case.is_school_year else span
 

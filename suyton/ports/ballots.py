@@ -97,8 +97,8 @@ class BallotBox(Protocol):
     def void(self, ballot_id: str, act_key: str, at: datetime) -> Tally | None:
         """Empty a closed box whose papers cannot be decrypted; idempotent.
 
-        Its key is destroyed if it turns up, so that nobody can read the papers later. A box that
-        was counted after all keeps its count, which is returned.
+        The box's key is destroyed if it is found, so that nobody can read the papers later. If the box was already
+        counted, its tally is kept and returned.
         """
         ...
 
@@ -116,7 +116,7 @@ class BallotBox(Protocol):
         ...
 
     def is_slate_settled(self, owner_chain: str) -> bool:
-        """Return whether every candidate has joined the ballot, or has answered that it cannot."""
+        """Return whether every candidate's nomination has joined the ballot, or has replied that it cannot join."""
         ...
 
     def list_uncounted(self, owner_chain: str) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ class Portal(Protocol):
     def tell(self, place: int) -> int:
         """Report a batch of audit entries after position ``place``, and return the new position.
 
-        An update that the portal rejects for one dossier is set aside and retried. Resending does not duplicate
-        anything that has its own number. Raises `PortalUnavailable`.
+        An update that the portal rejects for one dossier goes to a backlog and is retried. An update that has its
+        own number is not duplicated when it is sent again. Raises `PortalUnavailable`.
         """
         ...

@@ -65,9 +65,9 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     # --- validating and recording an act ---------------------------------------------------------
 
     def validate_request(self, request: Request[T]) -> None:
-        """Validate an update by the rules, before it enters the history. Nearly every validator is only this call.
+        """Validate an update against the domain rules before it enters the history. Most validators only call this.
 
-        What needs an activity, such as the check of a signature, is refused later, by the handler.
+        Checks that need an activity, such as verifying a signature, run later in the update handler.
         """
 
         def check(act: Act) -> None:
@@ -236,10 +236,10 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         remind: Callback = do_nothing,
         if_overdue: Callback = do_nothing,
     ) -> None:
-        """Wait until an act changes the case's stage or deadline. A deadline itself never changes the case.
+        """Wait until an act changes the case's stage or deadline. A passing deadline does not end the wait.
 
-        `whom` says who has to do what, for the status. `remind` is called before the deadline and `if_overdue` after it.
-        Like every wait below, it continues as new if the history grows long.
+        `whom` says who has to do what, for the status. `remind` is called before the deadline and `if_overdue`
+        after it. Like the other wait methods, this continues as new if the history grows long.
         """
         self._publish_wait(whom, due_at)
         at_start = (self._state.stage, due_at(self._state))

@@ -30,8 +30,9 @@ from workflows.messages import VotesCast
 class RunningVote:
     """Runs the activities on a case's current ballot box.
 
-    A result must rest only on stored facts. So closing, changing and counting a box carry the case's revision (`owner`), and
-    the database refuses them if that is stale. And a wait that began before a reload gets `Reloaded`, and decides again.
+    A result must be based only on stored facts. So the activities that close, change or count a box pass the case's
+    revision (`owner`), and the database refuses them if that revision is stale. A wait that began before a reload
+    raises `Reloaded`, so that the workflow checks the new state.
     """
 
     def __init__(
@@ -80,7 +81,7 @@ class RunningVote:
             self._open_ballot_id = ballot.id
 
     async def reload_box(self, ballot: Ballot | None, in_use: tuple[str, ...], *, is_repair: bool) -> None:
-        """Open the ballot's box if it is missing, void those not ``in_use``, and read the turnout from the database."""
+        """Open the ballot's box if it is missing, void the case's boxes not ``in_use``, and read the turnout."""
         state = self._case.state
         check = BoxCheck(state.chain, state.ballot_id, in_use, voids_without_key=is_repair, at=workflow.now())
         self._open_ballot_id = ""  # makes `wait_until_open` wait, so that the box is not closed meanwhile
@@ -95,7 +96,7 @@ class RunningVote:
         return self._open_ballot_id == ballot_id
 
     async def wait_until_open(self, ballot_id: str = "") -> None:
-        """Wait until a box is open, by default the current one. That is shortly after the act that opens the vote."""
+        """Wait until a ballot box (by default the current one) is open, shortly after the act that opens the vote."""
         await workflow.wait_condition(lambda: self.is_open(ballot_id or self._case.state.ballot_id))
 
     def update_turnout(self, turnout: VotesCast) -> None:
@@ -130,10 +131,10 @@ class RunningVote:
     async def count_votes(
         self, count: BallotCount, owner: OwnerState, list_notices: Callable[[DomainError], Iterable[Notice]]
     ) -> Tally | None:
-        """Count the closed box and the written opinions; return None if the ballot is void, and the body votes again.
+        """Count the closed box and the written opinions. Return None if the ballot is void and must be held again.
 
-        If the votes cannot be decrypted, send the notices once and retry for a day from the time of the count. After
-        that, or at once if someone would be counted twice, void the ballot.
+        If the votes cannot be decrypted, send the notices once, retry for a day from the time of the count, and
+        then void the ballot. If somebody would be counted twice, void the ballot at once.
         """
         has_notified = False
         while not self.was_reloaded():

@@ -57,7 +57,7 @@ class SignalQueue:
             await send(batch)
 
     def _take_signal_batch(self) -> tuple[SendBatch, list[AddressedAct]]:
-        """Take the next batch from a single act's signals, since those of two acts could overtake each other."""
+        """Take the next batch of signals. All come from one act, so that two acts' signals stay in order."""
         _, send = self._queue[0]
         same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])
         batch = [act for act, _ in same_act]

@@ -18,7 +18,7 @@ Signal = Callable[[Any, A], Awaitable[None] | None]
 
 
 class HoldsNominations(ABC):
-    """Declares the signal that every list handles, so that a nomination can send it without importing them."""
+    """Declares the signal that every list workflow handles, so that a nomination can send it without importing them."""
 
     @workflow.signal
     @abstractmethod

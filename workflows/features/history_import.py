@@ -35,7 +35,7 @@ class HistoryUndoWorkflow:
 async def _run_batches(
     run_batch: Callable[[HistoryImportActivities, HistoryBatch], int | None], batch: HistoryBatch
 ) -> None:
-    """Run one batch after the other, so that other acts get the database in between."""
+    """Run the batches one at a time, so that other acts can use the database between them."""
     for _ in range(options.HISTORY_BATCHES_PER_RUN):
         due = await workflow.execute_activity_method(
             run_batch, batch, summary=f"batch {batch.number + 1}", **options.RETRY_FOREVER_OPTIONS

@@ -30,7 +30,7 @@ def get_visible_exemplar(container: Container, exemplar_id: str, visibility: Vis
 
 
 def check_exemplar_public(exemplar: Exemplar, visibility: Visibility) -> None:
-    """Raise Unknown unless the exemplar is published. Units that adopted it are told that it is no longer public."""
+    """Raise Unknown unless the exemplar is published; for a reader whose unit adopted it, say “no longer public”."""
     if not exemplar.is_public and any(may_read_unit_data(visibility, unit) for unit in exemplar.uptakes):
         raise Unknown(noun="exemplar", id=exemplar.id, variant="no_longer_public")
     check_visible(exemplar.is_public, "exemplar", exemplar.id)

@@ -80,7 +80,10 @@ def download_exemplar_attachment(exemplar_id: str, sha256: str, request: Request
 def list_exemplar_suggestions(
     year: YearOrDefault, visibility: CallerVisibility, database: DatabaseDep, page: OptionalPage
 ) -> Listed[ExemplarSuggestion]:
-    """List those who lead a bloc by score or were praised by several bodies. For the central offices."""
+    """Suggest who could become an exemplar: a bloc's top scorers, and those praised by several bodies.
+
+    For the central offices.
+    """
     return paginate_list(database.exemplars.suggest_exemplars(year, visibility), page)
 
 

@@ -29,7 +29,7 @@ class ExemplarActs:
         return await run_in_threadpool(self._record_act, id_, key, request)
 
     def list_unused_evidence(self, unit_id: str, round_chain: str) -> Iterator[tuple[str, DocumentReference]]:
-        """Yield (title, evidence) of confirmed adoptions that no other round has used."""
+        """Yield (title, evidence) for each confirmed adoption that no other round has used as evidence."""
         for exemplar in self.database.exemplars.list_exemplars():
             uptake = exemplar.uptakes.get(unit_id)
             if uptake and uptake.confirmed_on and uptake.proof:

@@ -144,7 +144,7 @@ def _plan_import(
     faults: list[CellError],
     imports: SqlHistoryImports,
 ) -> tuple[SpreadsheetFindings, list[bytes]]:
-    """Plan the import of ``rows``, which are keyed by the position of their entry; return findings and batches."""
+    """Plan the import and return its findings and encoded batches; ``rows`` is keyed by index in ``filled.rows``."""
     setting, positions = check.setting, list(rows)
     warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
     if faults or not rows:

@@ -101,6 +101,7 @@ class HistoryFormat:
         )
 
     def _list_implied_texts(self, values: Mapping[str, str]) -> Iterator[str]:
+        """Yield all names of the row's unit and of its parent unit."""
         for unit_id in (values["unit"], self._setting.parent_ids.get(values["unit"], "")):
             yield from self._setting.unit_names.get(unit_id, ())
 
@@ -277,7 +278,7 @@ class HistoryFormat:
     # --- values ---
 
     def _read_year_text(self, text: str) -> Reading:
-        """Parse a text as years. If it joins conflicting texts, return NotUnderstood with their years as choices."""
+        """Parse a text as years; if `UNCLEAR_MARK` joins alternatives, return NotUnderstood with each as a choice."""
         readings = [history_phrases.read_years(one, self._setting.today) for one in text.split(UNCLEAR_MARK)]
         return NotUnderstood(tuple(filter(None, map(get_value, readings)))) if readings[1:] else readings[0]
 
@@ -298,7 +299,10 @@ class HistoryFormat:
         return self._awards.read(text) if self._grants.is_grant(name) or not count_awards(name) else NotUnderstood()
 
     def _read_section_label(self, label: str) -> str:
-        """Return the last line of a title or group row that names a unit, ignoring bodies that compile the list."""
+        """Return the last line of a title or group row that names a unit, or "".
+
+        Lines that name the office which compiled the spreadsheet, such as the standing body, are ignored.
+        """
         lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
         for line in reversed(lines):
             unit_id = self.units.find_unit(self.units.split_workplace(line)[1])
@@ -370,7 +374,7 @@ class HistoryFormat:
         return kind
 
     def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
-        """Fill in workplace and unit in ``texts``; yield the field name `unit` if it came from a title or group row."""
+        """Fill in the workplace and unit in ``texts``; yield "unit" if the unit came from a title or group row."""
         units, section = self.units, texts.pop(SECTION, "")
         workplace = texts["workplace"].replace("\n", ", ")
         if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
@@ -395,7 +399,11 @@ class HistoryFormat:
         texts["unit"] = texts["unit"] or unit or place
 
     def _join_award_and_bodies(self, text: str, body: str, number: str, awarding_body: str) -> str:
-        """Return an award's name with every body that the row names for it, if the body decides which award it is."""
+        """Return the award's name, with the row's awarding bodies appended if the name alone is ambiguous.
+
+        “Bằng khen”, for example, is a different award depending on who gives it. The bodies come from ``body`` (or
+        else ``awarding_body``) and from the suffix of the decision's ``number``.
+        """
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
         name = text if is_known or UNCLEAR_MARK in text or not self._grants.is_grant(text) else strip_lead_in(text)
         if UNCLEAR_MARK in text or not depends_on_body(name):
@@ -426,11 +434,17 @@ class HistoryFormat:
             texts["award"] = self._shorten_award(texts["award"], strip_purpose(texts["award"]))
 
     def _drop_words_without_effect(self, award: str, shorter: str) -> str:
-        """Return ``shorter`` if it parses as the same award, else ``award``. Dropped words are shown as skipped."""
+        """Return ``shorter`` if it parses as the same award as ``award``, else ``award``.
+
+        The preview shows the dropped words as skipped.
+        """
         reading = self._read_award(award)
         return shorter if isinstance(reading, Read) and reading == self._read_award(shorter) else award
 
 
 def _recognize_no_cell(_text: str) -> bool:
-    """Return False, so that a column is never detected by its cells: “Cấp tỉnh” or “Đột xuất” occur in others too."""
+    """Return False, so that a column is detected only by its heading.
+
+    Cell values such as “Cấp tỉnh” or “Đột xuất” also occur in other columns.
+    """
     return False

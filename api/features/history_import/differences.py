@@ -38,8 +38,8 @@ def list_differences(
 ) -> list[PlannedChange]:
     """List, by recipient name, the facts that were stored but are no longer parsed from the file, and the reverse.
 
-    Names with a row that still needs a choice are not compared. A record may have had its birth before the import, so
-    a birth that is not read today counts only if the spreadsheet ``has_unread_dates``.
+    ``waiting_names`` have a row with an unanswered question, and are not compared. A stored date of birth may
+    predate the import, so its absence from the parsed rows is a difference only if ``has_unread_dates`` is set.
     """
     before: defaultdict[str, list[tuple[Subject, _DescribedFact]]] = defaultdict(list)
     for change in stored:
@@ -83,7 +83,10 @@ def _compare_namesakes(
 
 
 def _fits(identity: SubjectIdentity, record: Subject) -> bool:
-    """Return whether a stored record matches every detail that a row gives about its recipient."""
+    """Return whether a stored record has the kind, unit, birth, workplace and stage name that a row gives.
+
+    The workplace is not compared if the row has a date of birth or a staff number.
+    """
     is_person, was_person = (one.kind is SubjectKind.INDIVIDUAL for one in (identity, record))
     has_workplace = (
         identity.birth

@@ -73,7 +73,7 @@ class GrantDoubts:
         return sum(map(self._is_unknown_remark, self._collect_texts(column)))
 
     def _is_unknown_remark(self, text: str) -> bool:
-        """Return whether a remark is not understood, or names an award, which may replace that of its row."""
+        """Return whether a remark is not understood, or names an award that may differ from its row's award."""
         return len(text) > 1 and (not self._grants.is_grant(text) or count_awards(text) > 0)
 
     def _find_footnotes(self) -> dict[str, str]:
@@ -85,7 +85,7 @@ class GrantDoubts:
         return {mark: text for mark, text in by_mark.items() if mark in used}
 
     def _list_table_doubts(self) -> Iterator[str]:
-        """Yield the sheet name, name column heading and notes below the table, if they cast doubt on its awards."""
+        """Yield those of the sheet name, name column heading and footer notes that suggest no award was granted."""
         table = self._table
         if self._grants.is_doubtful_remark(table.sheet):
             yield table.sheet
@@ -127,7 +127,7 @@ class GrantDoubts:
         ]
 
     def _find_doubt_of_each_label(self, labels: Labels) -> list[str]:
-        """Return at most one doubtful text each from a row's titles, from each of its group rows, and from its note."""
+        """List texts that suggest a row's award was not granted: at most one per set of titles, group row and note."""
         titles, *groups, note = labels
         doubtful = [
             [] if self._table.header.is_template else [one for one in titles if not self._grants.is_grant(one)],
@@ -138,7 +138,10 @@ class GrantDoubts:
         return [max(texts, key=says_not_yet_granted) for texts in doubtful if texts]
 
     def _find_cell_doubt(self, column: int, text: str, has_decision: bool) -> str:
-        """Judge an unread cell. Unless a decision's number shows the grant, a remark must be understood whole."""
+        """Return the text to ask the user about if a non-imported cell suggests the award was not granted, else "".
+
+        If the row has no decision number, a remark that is not fully understood also counts as a doubt.
+        """
         if column in self._outcomes and _is_short(text):
             return self._find_outcome_doubt(column, text)
         if column not in self._remarks:
@@ -158,7 +161,11 @@ class GrantDoubts:
 
 
 def _is_note(row: SheetRow) -> bool:
-    """Return whether a row is a note. One that names a year or an award has been read as a group row."""
+    """Return whether a row is a note or a total.
+
+    A note that names a year or an award was classified as a group row, so group rows that read as sentences count
+    too.
+    """
     is_sentence = row.text.endswith(".") or bool(match_start(_REMARK, normalize_heading_text(row.text)))
     return row.reason in {"note", "total"} or (row.reason == "part" and is_sentence)
 

@@ -104,7 +104,7 @@ def read_body_remark(remark: str) -> str:
 
 @lru_cache(1024)
 def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str, str]:
-    """Return the year, award, decision and giver that a column's headings name."""
+    """Return the year, award, decision and awarding body that a column's headings name."""
     years = [year for text in headings if (year := split_off_years(split_decision(text).before)[0])]
     texts = (
         re.sub(r"(?i)\((các |ghi |số |đánh dấu|năm\b(?! \d))[^()]*\)", "", text) for text in dict.fromkeys(headings)
@@ -126,7 +126,7 @@ def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str,
 def guess_fact_columns(
     header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str]
 ) -> dict[int, str]:
-    """Guess what the columns hold whose heading is only a year or an award, or whose cells are awards or decisions."""
+    """Guess the field (award, rating, year or decision number) of unmapped columns from their headings and cells."""
     found = {}
     for column, cells in samples.items():
         headings = header.texts.get(column, ())

@@ -1,4 +1,4 @@
-"""Turns any layout of a list of earlier awards into one fact for each entry.
+"""Splits the rows of a spreadsheet of earlier awards into one entry per fact, whatever the table's layout.
 
 A fact's year, award, decision and body may each stand in its cell, in another column, in a heading, or above the
 table. The nearest place counts.
@@ -49,7 +49,7 @@ class HistoryLayout:
             slot.doubts = self._doubts.list_heading_doubts(slot.column, chain(*slot.details.values()))
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
-        """Return whether everything that a column's headings name (year, award, decision, body) matches the slot."""
+        """Return whether the year, award, decision and body in a column's headings agree with those of the slot."""
         return all(slot.named.get(name, "").startswith(text) for name, text in self._named[column].items())
 
     def _assign_details(self, name: str, columns: Sequence[int]) -> None:

@@ -23,7 +23,7 @@ Variant = tuple[str, ...]
 def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
     """Ask whether differing entries with one name and workplace are the same recipient, and apply the user's answer.
 
-    The question is open if they contradict each other. Otherwise it has the guess that they are one person.
+    If the entries contradict each other, the user must answer. Otherwise the suggested answer is “the same person”.
     """
     groups: defaultdict[Hashable, list[SpreadsheetEntry]] = defaultdict(list)
     for entry in entries:
@@ -87,7 +87,10 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
 
 
 def _collect_values(group: Sequence[SpreadsheetEntry], name: str, *, counts_empty: bool = False) -> set[str]:
-    """Collect a field's distinct values in the group; with ``counts_empty``, also a blank, except for the honorific."""
+    """Collect a field's distinct values in the group.
+
+    The empty value is included only with ``counts_empty``, and never for the honorific.
+    """
     values = {entry.values[name].casefold() for entry in group}
     return values if counts_empty and name != "honorific" else values - {""}
 

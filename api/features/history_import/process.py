@@ -1,4 +1,4 @@
-"""Checks a long list of earlier awards in a process of its own, so that it takes no memory or time from the API's.
+"""Checks a long spreadsheet of earlier awards in a subprocess, so that the API process is not slowed down.
 
 The process reads its pickled input, and writes a pickle for each step and then for the result.
 """
@@ -27,7 +27,10 @@ _turn, _places = threading.Lock(), threading.BoundedSemaphore(1 + MAX_WAITING)
 def check_in_own_process(
     check: HistoryCheck, worksheets: bytes, database_url: str, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
-    """Run `check_history_spreadsheet`. Raises CheckerBusy if too many lists wait, or the process ends without a result."""
+    """Run `check_history_spreadsheet` in a subprocess.
+
+    Raises CheckerBusy if too many checks are queued, or the subprocess ends without a result.
+    """
     if not _places.acquire(blocking=False):
         raise CheckerBusy()
     command, root = [sys.executable, "-m", __name__], Path(__file__).parents[3]

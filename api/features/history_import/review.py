@@ -52,7 +52,8 @@ class HistorySpreadsheet:
     ) -> CheckedHistory:
         """Read and check the spreadsheet without changing anything. This may block for up to two minutes.
 
-        A spreadsheet that is imported already is compared with that import, unless ``compare_with`` names another.
+        If the spreadsheet was imported before, compare it with what that import stored. ``compare_with`` selects
+        another import to compare with.
         """
         ctx, database = self._ctx, self._ctx.database
         imported = ctx.acts.history_imports.find_import_by_source(
@@ -86,7 +87,7 @@ class HistorySpreadsheet:
         return await self._ctx.acts.history_imports.find_start_receipt(self._ctx.actor, key, self.input_hash)
 
     async def start_import(self, checked: CheckedHistory, key: str, confirms: Collection[str] | None = None) -> Receipt:
-        """Start the checked import, even one that adds nothing, and save its corrections for the unit's next list.
+        """Start the checked import, even if it adds nothing, and save the user's corrections for later imports.
 
         Raises:
             ListFaulty: the spreadsheet has errors or open questions.

@@ -119,6 +119,7 @@ class RowFacts:
         self._is_revoked = False
 
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
+        """Parse the row into one `RowPart` per fact, and note on the row which texts were left out."""
         found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
         found = self._copy_awards_to_ticked_years(found or self._take_award_of_group(slots))
         for name in DETAILS:
@@ -196,7 +197,7 @@ class RowFacts:
         )
 
     def _copy_awards_to_ticked_years(self, found: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
-        """Give the row's awards to the years that are only ticked, or only have a decision."""
+        """Copy the row's undated awards to each year whose column has only a tick or a decision."""
         lenders = [
             (s, p) for s, p in found if s.column and YEAR not in s.named and YEAR not in p.texts and p.texts.get(AWARD)
         ]
@@ -226,7 +227,10 @@ class RowFacts:
         described: list[tuple[Slot, RowPart]],
         found: list[tuple[Slot, RowPart]],
     ) -> list[tuple[Slot, RowPart]]:
-        """Copy a detail, such as the year, to the facts it describes. Return all facts; several values may add more."""
+        """Copy a detail, such as the year, to the facts that it describes, and return all the row's facts.
+
+        A cell with several values may turn one fact into several.
+        """
         filled = [
             c
             for c in columns
@@ -284,7 +288,7 @@ class RowFacts:
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
 
     def _copy_for_each_decision(self, part: RowPart, count: int) -> list[RowPart]:
-        """Copy a fact once per decision, splitting its years among the copies; do not copy if they do not pair up."""
+        """Copy a fact once per decision and divide its years among the copies, if years and decisions can be paired."""
         years = get_value(self._read_years(part.texts.get(YEAR, ""))).split(", ")
         if 1 < len(years) != count:
             return [part]
@@ -386,7 +390,7 @@ class RowFacts:
 
 
 def _split_decision_detail(name: str, text: str) -> dict[str, str]:
-    """Divide a cell from the column of a decision's number, day or body among the three."""
+    """Parse a cell of a decision's number, date or body column into whichever of these three fields it contains."""
     bare, order = split_day_order(text)
     if name == DAY and is_date_or_year(bare):
         return {DAY: text}
@@ -397,7 +401,7 @@ def _split_decision_detail(name: str, text: str) -> dict[str, str]:
 
 
 def _join_bodies(one: str, other: str) -> str:
-    """Keep both bodies that a row names for one award, unless one's name includes the other's."""
+    """Join two awarding bodies that a row names for one award, unless one name contains the other."""
     short, long = sorted((one, other), key=lambda body: len(normalize_award_phrase(body)))
     return long if normalize_award_phrase(short) in normalize_award_phrase(long) else one + BODY_MARK + other
 
@@ -408,7 +412,10 @@ def _is_higher_award(text: str) -> bool:
 
 
 def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool) -> str:
-    """Combine a cell's text and its column ``heading`` into the award's name. ``rest`` omits year and decision."""
+    """Return the award's name from a cell's text and its column ``heading``.
+
+    ``piece`` is the cell's text about one fact, and ``rest`` is that text without its year and decision.
+    """
     if count_awards(rest) or not heading:
         return "" if TICK.fullmatch(rest) or (has_details and not rest) else rest or piece
     if not rest or TICK.fullmatch(rest):
@@ -421,7 +428,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
 
 
 def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
-    """Merge each rating or initiative without an award into the row's first entry of that year that has none."""
+    """Merge each part that has only a rating or an initiative into the first part of the same year that lacks one."""
     joined: list[RowPart] = []
     for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
         own = [name for name in FACTS if part.texts[name]]

@@ -32,7 +32,7 @@ class _RunningCheck:
 
 
 class RunningChecks:
-    """The latest check of each user in this process. If a reload reaches another process, that one checks anew."""
+    """Each user's latest spreadsheet check in this process. A reload that reaches another process starts anew."""
 
     def __init__(self) -> None:
         self._checks: dict[str, _RunningCheck] = {}

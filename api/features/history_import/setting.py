@@ -76,7 +76,7 @@ class UnitFinder:
         return "".join(word for word in words.split() if word not in {"và", "va"})
 
     def _read_unit(self, name: str) -> Reading:
-        """Read a unit's name. “Sở Y tế tỉnh” is “Sở Y tế”, but “Thanh tra” need not be “Thanh tra tỉnh”."""
+        """Match a name to a unit. “Sở Y tế tỉnh” matches “Sở Y tế”, but “Thanh tra” may not mean “Thanh tra tỉnh”."""
         key = self._build_key(name)
         if unit_id := self._ids.get(key) or self._ids.get(key.removesuffix("tỉnh")):
             return Read(unit_id)

@@ -58,7 +58,8 @@ def plan_bloc_membership_changes(
 def _merge_rows_into_bloc_membership(before: BlocYear, rows: MemberRows) -> BlocYear | None:
     """Return the bloc year with the rows applied; None unless it then has exactly one leader and one deputy.
 
-    Rows that name both are the whole bloc. Otherwise they join the members that it has.
+    If the rows name both a leader and a deputy, they replace the bloc's members. Otherwise their units are added to
+    the existing members.
     """
     leaders, deputies = (
         [unit_id for unit_id, row in rows.items() if row.values["place"] == place] for place in (LEADER, DEPUTY)
@@ -73,7 +74,7 @@ def _merge_rows_into_bloc_membership(before: BlocYear, rows: MemberRows) -> Bloc
 
 
 def _sort_members(year: BlocYear) -> BlocYear:
-    """Return the bloc's year with its members in one order, so that years can be compared."""
+    """Return the bloc year with its member ids sorted, so that bloc years can be compared."""
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 

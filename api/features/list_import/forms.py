@@ -19,7 +19,11 @@ MAX_RANGE_ROWS = 100_000
 def read_spreadsheet_and_mapping(
     form: Form, papers: Sequence[DocumentReference], paper_kind: str
 ) -> tuple[SpreadsheetSource, SpreadsheetMapping]:
-    """Read the spreadsheet and its column mapping; a new upload wins over pasted cells, these over a kept file."""
+    """Read the spreadsheet and its column mapping from the form.
+
+    The source is a new upload if there is one, else the pasted cells, else the file stored by an earlier
+    submission.
+    """
     is_uploaded = any(kind == paper_kind for kind, _ in form.uploads_with_paper_kind)
     pasted = "" if is_uploaded else "".join(form.get_all_values(PASTED_TABLE_FIELD)).lstrip("\r\n").rstrip()
     if pasted:

@@ -111,7 +111,7 @@ NEW = "new"
 
 
 class ImportNameMatcher:
-    """Matches imported names to codes, and records a `AmbiguousName` for each near match."""
+    """Matches imported names to codes, and records an `AmbiguousName` for each near match."""
 
     def __init__(
         self,
@@ -145,7 +145,7 @@ class ImportNameMatcher:
 def build_dry_run_act(ctx: ImportContext) -> Act:
     """Build an act with which to try the domain's rules on a plan, without recording anything.
 
-    It counts as confirmed with a passkey, which only the confirmation of the plan needs.
+    The act is marked as confirmed with a passkey, because the user needs one only to confirm the import.
     """
     return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
 
@@ -199,8 +199,8 @@ async def run_import_steps(
 ) -> Receipt | BulkAct | None:
     """Run the import steps in order, in the background if there are many.
 
-    The plan has passed the rules of every step. After an interruption, the same spreadsheet is planned
-    again without the steps that were done.
+    Every step was already validated during planning. After an interruption, importing the same spreadsheet again
+    plans only the remaining steps.
     """
     if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:
         receipts = [await step.run(key) for step in steps]

@@ -109,10 +109,11 @@ class TablePreview:
 
 @dataclass(frozen=True)
 class QuestionPreview:
-    """A text that was guessed or not understood; an empty `text` asks for a missing value.
+    """A question to the user about a cell text that was guessed or not understood.
 
-    It is open if it has neither `answer` nor `guess`. Without `options`, any text is an answer.
-    A doubtful or changed name is answered with the right names, separated by `;`, or with `-` to skip it.
+    An empty `text` asks for a missing value. The user must answer if there is neither `answer` nor `guess`. Without
+    `options`, any text is accepted. To answer a question about a name, send the correct names separated by `;`, or
+    `-` to skip the name.
     """
 
     field: str

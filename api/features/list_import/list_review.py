@@ -125,9 +125,10 @@ class SpreadsheetReview:
         return self.request.source.is_given and self.plan.is_ready
 
     async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
-        """Return whether the import would do more or less than the preview with these hashes, if any, showed.
+        """Return whether the planned changes differ from the previewed ones, whose hashes are ``confirms``.
 
-        A confirmation that is sent again no longer plans the changes that it has made itself.
+        Return False if there was no preview. On a repeated confirmation, changes that the first one already made
+        are missing from the plan, and are not a difference.
         """
         if confirms is None:
             return False

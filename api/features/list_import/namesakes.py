@@ -1,4 +1,4 @@
-"""Matches the rows of a list of proposals to records, and asks where a namesake may be meant."""
+"""Matches the rows of a spreadsheet of proposals to nominees' records, and asks the user about namesakes."""
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
@@ -13,7 +13,7 @@ from suyton.domain.record.identity import describe_record, format_birth
 
 
 class RowMatcher:
-    """Matches rows in order. Rows that differ in workplace or post are different nominees, without a question."""
+    """Matches rows to records in order. Rows that differ in workplace or post always count as different nominees."""
 
     def __init__(
         self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
@@ -50,7 +50,7 @@ class RowMatcher:
         return candidature
 
     def _find_certain_record(self, match: NomineeMatch) -> Subject | None:
-        """Find the one record that fits the row, its post included."""
+        """Find the record that certainly is the row's nominee, also comparing posts; None if there is doubt."""
         row = match.as_new
         with_same_post = [
             record

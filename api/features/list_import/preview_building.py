@@ -154,7 +154,7 @@ class _Rows:
         return RowState.GUESSED if is_guessed else RowState.READY
 
     def rank(self, origin: Origin) -> tuple[int, bool, Origin]:
-        """Rank a row by its state. Rows that only repeat an earlier row's errors come after those with new ones."""
+        """Return a row's sort key: by state, and rows with new errors before those that repeat an earlier error."""
         state = self.states[origin]
         return _STATE_RANKS[state], state is RowState.NEEDS_CHOICE and origin not in self._first_with_errors, origin
 
@@ -231,7 +231,11 @@ _STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
 
 
 class _Questions:
-    """A preview's questions: all that are answered or concern a shown row, and others up to `MAX_OPTIONS_SHOWN`."""
+    """The questions that a preview shows.
+
+    All answered questions and those about a displayed row are included. Others are added until their options reach
+    `MAX_OPTIONS_SHOWN`.
+    """
 
     def __init__(
         self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
@@ -252,6 +256,7 @@ class _Questions:
             self.previews.append(self._describe(question))
 
     def find_positions(self, entry: SpreadsheetEntry, result: RowResult) -> list[int]:
+        """Return the indexes in `previews` of the questions about this entry."""
         keys = [(one.field, one.text) for one in (*entry.questions, *result.questions)]
         keys += ((SAME_AS, name) for name in result.similar_names)
         return [self._positions[key] for key in keys if key in self._positions]

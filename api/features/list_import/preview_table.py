@@ -37,7 +37,7 @@ class ShownRow:
     entries: list[ShownEntry]
 
     def list_problems(self) -> Iterator[tuple[str, ShownValue | None]]:
-        """Yield each error of the row with the unanswered question about it, if any; then its other such questions."""
+        """Yield (message, value to ask about or None) for each error of the row, then for its other open questions."""
         values = (one for entry in self.entries for cell in entry.cells for one in cell if one.is_asked_here)
         asked = {one.position: (one, q.text) for one in values if (q := one.question) and not (q.guess or q.answer)}
         for error in self.row.cell_errors:
@@ -92,7 +92,7 @@ def arrange_preview(preview: ListPreview) -> PreviewTable:
 
 
 class _Layout:
-    """Decides which fields share a column, and remembers which questions have been placed."""
+    """Decides which fields share a column of the preview table, and tracks which questions were already shown."""
 
     def __init__(self, preview: ListPreview, rows: list[RowPreview]) -> None:
         self._questions, fields = preview.questions, preview.fields[1:]  # the first is “not read”
@@ -129,6 +129,7 @@ class _Layout:
             yield ShownEntry(cells, note)
 
     def _show(self, field: str, value: str, position: int | None) -> ShownValue:
+        """Build a `ShownValue`, with the question at index ``position`` if there is one."""
         if position is None:
             return ShownValue(field, self.labels[field], value)
         question, is_first = self._questions[position], position not in self.asked

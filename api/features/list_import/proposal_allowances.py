@@ -23,6 +23,7 @@ class SpreadsheetAllowances:
 
     @classmethod
     def count(cls, ctx: ImportContext, drafts: Sequence[Nomination], reason: str) -> "SpreadsheetAllowances":
+        """Count how much of each allowance the drafts would use; ``reason`` justifies any excess."""
         given = AllowanceReason(reason.strip(), ctx.actor.name, ctx.now) if reason.strip() else None
         return cls(drafts, list_uses_if_proposed(ctx.database, drafts), given)
 

@@ -113,7 +113,10 @@ def _guess_honorific(text: str) -> str:
 
 
 def build_subject_kind_column(ctx: ColumnContext, choices: Mapping[str, str], name_field: str) -> Column:
-    """Build the column for the kind of recipient. If the kind is unclear, the column holds the name to guess from."""
+    """Build the column for the kind of recipient.
+
+    If a row's kind is unclear, its cell is set to the recipient's name, from which the kind is guessed.
+    """
     return Column(
         "subject_kind",
         ctx.say("list.subject_kind"),

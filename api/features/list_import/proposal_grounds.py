@@ -26,7 +26,10 @@ class SpreadsheetGrounds:
     def choose_ground(
         self, result: RowResult, candidature: Candidature, record: SubjectRecord, rulebook: Rulebook
     ) -> str:
-        """Return the row's ground id and add a question about it to ``result``; "" if none fits or it lacks papers."""
+        """Return the id of the row's ground, and add a question about it to ``result``.
+
+        Return "" if no ground fits, or if the chosen ground needs a paper that was not uploaded.
+        """
         rule, kind, subject_kind = rulebook.award(candidature.award_id), candidature.kind, candidature.subject_kind
         fitting = {one.id: one for one in rule.grounds if kind in one.kinds and subject_kind in one.subjects}
         claim = Claim(rule.id, candidature.year, kind, on=self._ctx.today)

@@ -99,7 +99,7 @@ class BulkProposalOffer:
         return {rule.id: rule for one in self.openings for rule in one.awards}
 
     def find_round_id(self, candidature: Candidature) -> str:
-        """Return the open round in which this recipient's route begins, or "" for none."""
+        """Return the id of the open round in which this candidature would start, or "" if there is none."""
         for opening in self.openings:
             rules = (rule for rule in opening.awards if rule.id == candidature.award_id)
             if opening.round and any(route_begins_in_bloc(candidature, rule) for rule in rules):
@@ -273,7 +273,10 @@ def _read_proposals(
     grounds: SpreadsheetGrounds,
     faults: list[CellError],
 ) -> tuple[dict[str, ImportedProposal], dict[str, SpreadsheetEntry]]:
-    """Return the proposals and their rows by nomination id. Fill in each row's result, and add to ``faults``."""
+    """Parse the rows into two maps by nomination id: the proposals, and their spreadsheet rows.
+
+    Also fills in each row's `RowResult`, and appends errors to ``faults``.
+    """
     listed: dict[str, ImportedProposal] = {}
     rows_by_id: dict[str, SpreadsheetEntry] = {}
     results_by_id: dict[str, RowResult] = {}
@@ -336,7 +339,7 @@ def _list_year_and_summary_warnings(
 def _list_required_papers(
     offer: BulkProposalOffer, awards: Mapping[str, AwardRule], proposals: Iterable[ImportedProposal]
 ) -> tuple[str, ...]:
-    """List the kinds of paper that the proposals need; without any, those that all awards need."""
+    """List the kinds of paper that the proposals require; if that is none, those that every offered award requires."""
     candidatures = (proposal.candidature for proposal in proposals)
     required = (awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
     first, *others = (rule.papers(offer.kind) for rule in offer.awards.values())

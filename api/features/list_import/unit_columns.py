@@ -106,7 +106,7 @@ def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> 
 
 
 def _guess_kind(kinds: Mapping[str, UnitKind], text: str) -> str:
-    """Guess a kind from the beginning of a unit's name, such as “Bệnh viện”, or from words that only one label has."""
+    """Guess a unit's kind from how the text begins, such as “Bệnh viện”, or from the only kind whose label has it."""
     words = normalize_phrase(text)
     fitting = {kind for label, kind in kinds.items() if words and find_all(words, normalize_phrase(label))}
     return guess_unit_kind(text) or (fitting.pop() if len(fitting) == 1 else "")

@@ -147,7 +147,7 @@ def _plan_parent_changes(
     answers: Mapping[str, str],
     outcome: ImportPlan,
 ) -> None:
-    """Add a step for each row that names another parent than its unit has. An empty cell changes nothing."""
+    """Add a step for each row that changes its unit's parent. An empty cell changes nothing."""
     names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})
     for unit_id, row in listed:
         for name in filter(None, (row.values["name"], row.values["short_name"])):

@@ -95,6 +95,7 @@ class HonourIndex:
         return last_years | {one.subject_id: group_awards_by_year(one, self._award_id).last for one in records}
 
     def _read(self, subjects: Iterable[Subject]) -> Iterator[SubjectRecord]:
+        """Load the subjects' records of honours in batches, with award names resolved to ids."""
         for some in split_for_queries(subjects):
             for record in self._records.read_honours(some, self._reader_units):
                 yield resolve_award_ids_by_index(record, self._award_ids_by_name)

@@ -38,7 +38,7 @@ async def redirect_to_sso_provider(
     next: str = "/",  # noqa: A002 (the field's public name)
     ties: str = "",
 ) -> Response:
-    """Start single sign-on; if ``ties`` is the CSRF token, link the identity to the current account."""
+    """Start single sign-on; if ``ties`` equals the CSRF token, link the identity to the signed-in account."""
     provider = _get_provider_or_404(ctx, provider_id)
     is_linking = bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
     try:

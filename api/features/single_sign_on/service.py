@@ -16,7 +16,7 @@ from suyton.adapters.toml_reader import Section
 
 @dataclass(frozen=True)
 class ClaimedOffice:
-    """Grants an office while a claim contains ``value``. A withheld claim changes nothing."""
+    """Maps an OpenID claim to an office, granted while the claim contains ``value``; a withheld claim is ignored."""
 
     claim: str
     value: str
@@ -70,7 +70,7 @@ class OpenIdProvider:
     def fill_absent_role_claims(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims with an empty list for each role claim that is absent and not withheld.
 
-        Keycloak leaves an empty claim out. Entra leaves out a long one, and says so in
+        Keycloak omits a claim that is empty. Entra withholds a claim that is too long, and signals that in
         ``_claim_names`` (OpenID Connect Core, 5.6.2) or ``hasgroups``.
         """
         withheld = {*(claims.get("_claim_names") or ()), self.login_claim}

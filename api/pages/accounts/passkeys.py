@@ -81,7 +81,7 @@ def show_passkey_registration(ctx: PasskeyEditContext) -> Response:
 @router.post("/account/keys")
 @form_route(show_passkey_registration, str)
 async def add_passkey(ctx: PasskeyEditContext, form: Form) -> str:
-    """Register a passkey. The first one needs the password, so that an unattended browser is not enough."""
+    """Register a passkey. The first needs the password, so that nobody can add one from an unattended browser."""
     if await run_in_threadpool(_has_password_but_no_passkey, ctx):
         account = await run_in_threadpool(_get_own_account, ctx)
         try:

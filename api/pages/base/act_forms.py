@@ -183,7 +183,7 @@ def list_recent_reasons(ctx: PageContext, request_class: type[Request[Any]]) -> 
 
 
 def _find_next_task_url(ctx: PageContext, request_class: type[Request[Any]]) -> str:
-    """Return the URL of the user's next task, if this act is awaited from them or changes the stage."""
+    """Return the URL of the user's next task if this act is one of their tasks or changes the stage, else ""."""
     moves = any(row.to for row in request_class.procedure.transitions if row.act is request_class.act)
     queue = ctx.find_task_queue_position(ctx.case_chain, "" if moves else request_class.act.value)
     return queue.after if queue else ""
@@ -197,7 +197,8 @@ def build_fillable_act_forms(
 ) -> list[ActForm]:
     """Build a form for each request class, leaving out forms that have nothing to choose from.
 
-    With a ``case``, a parameter of the act's path is a choice of its values, unless the options have their own.
+    If ``case`` is given, an act's path parameter becomes a choice among the values that the case has for it, unless
+    ``options_by_request`` already supplies the choices.
     """
 
     def build(request_class: type[Request[Any]]) -> ActForm:
@@ -333,8 +334,8 @@ async def submit_acts_in_order(
 ) -> AnyReceipt:
     """Submit the acts in order and return the last receipt.
 
-    Agencies that were already consulted are skipped, unless all were. The first act is refused if the case has changed
-    since `seen_revision`.
+    An act that consults an already consulted agency is skipped, unless that would skip every act. The first act is
+    refused if the case has changed since `seen_revision`.
     """
     receipts: list[AnyReceipt] = []
     chain = f"{requests[0].procedure.noun}:{case_id}"

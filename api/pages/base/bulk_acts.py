@@ -79,7 +79,11 @@ def build_bulk_act_url(act: str, back: str, ids: Sequence[str], **prefill: str) 
 def show_bulk_act_review(
     ctx: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
-    """Show a review of the ticked cases, plus those awaiting the act in unit `waiting_in` or done in bulk act `of`."""
+    """Show the review page of a bulk act on the ticked nominations.
+
+    `waiting_in`, a unit id, adds that unit's nominations that await the act. `of`, the id of an earlier bulk act,
+    adds the nominations on which that one succeeded.
+    """
     ids = ctx.query_params.getlist("nomination_id")
     if waiting_in:
         ids += _list_nomination_ids_awaiting_act(ctx, act, waiting_in)

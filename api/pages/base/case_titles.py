@@ -86,7 +86,7 @@ class CaseTitles:
 
 
 def _get_titled_chain(chain: str) -> str:
-    """Map a casework chain, which has no title, to its nomination's chain; return any other chain unchanged."""
+    """Map the chain of a nomination's officer changes (`casework:`) to the nomination's; leave others unchanged."""
     case_type, _, subject = chain.partition(":")
     return f"nomination:{subject}" if case_type == "casework" else chain
 

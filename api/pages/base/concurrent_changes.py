@@ -35,13 +35,13 @@ def advance_past_automatic_entries(seen_revision: int, entries: Iterable[Entry])
 
 
 def find_conflicting_entry(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
-    """Return the last entry that the user must see before doing `act`, if any.
+    """Return the last audit entry that the user must see before doing `act`, if any.
 
-    That is an entry in which a person changed the stage, or did the same act in a role and scope
-    that the user holds.
+    An entry conflicts if a person changed the stage in it, or did the same act in a role and scope that the user
+    also has.
 
-    Timer and count entries never block an act: if it is no longer possible, the case refuses it.
-    Nor is an act blocked that belongs to another case, such as a proposal made on a round's page.
+    Entries made by timers and vote counts never conflict: if the act is no longer possible, the case refuses it. An
+    act on another case, such as a proposal made on a round's page, has no conflicts either.
     """
     found = None
     for entry in entries:

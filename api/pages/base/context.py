@@ -243,7 +243,10 @@ class PageContext(PageFormatter):
         return self.container.case_queries.list_user_tasks(self.actor, self.now)
 
     def list_tasks_for_same_acts(self, *cases: str) -> tuple[Task, ...]:
-        """List and cache only the user's tasks on these cases or for the same acts, since a user may have thousands."""
+        """List and cache the user's tasks on these cases, and their tasks for the same acts on other cases.
+
+        This avoids loading all of a user's tasks, which may be thousands.
+        """
         if cases not in self._near:
             self._near[cases] = self.container.case_queries.list_tasks_for_same_acts(cases, self.actor, self.now)
         return self._near[cases]
@@ -269,7 +272,7 @@ class PageContext(PageFormatter):
 
     @property
     def is_on_demo_tour(self) -> bool:
-        """Whether this page shows one of the demo tour's cases. Such a page leads to no other case."""
+        """Whether this page shows one of the demo tour's cases. Such a page offers no link to the next case."""
         return self.demo_tour is not None and self.demo_tour.includes(self.case_chain)
 
     @cached_property
@@ -342,9 +345,9 @@ class PageContext(PageFormatter):
 
     @cached_property
     def form_draft_path(self) -> str:
-        """The path under which this page's form drafts are saved, whichever URL led to it.
+        """The path under which this page's form drafts are saved, whichever URL led to the page.
 
-        A page may override it, and may describe its drafts in `about`.
+        A page may override this property, and may set `about` to a description of its drafts.
         """
         return build_case_url(self.case_chain) if self.case_chain else self.request.url.path
 
@@ -365,7 +368,10 @@ class PageContext(PageFormatter):
         return self.submitted_form.draft_edit if self.submitted_form.act_name == act else None
 
     def build_draft_edit(self, act: str) -> DraftEdit:
-        """Build an autosaved form's draft revisions: continue those of the submitted form, or start a new tab's."""
+        """Build the loaded and next draft revisions of an autosaved form.
+
+        A form that is shown again continues its submitted revisions. Otherwise a new browser tab's sequence starts.
+        """
         if edit := self.get_submitted_draft_edit(act):
             return replace(edit, saving=replace(edit.saving, save_number=edit.saving.save_number + 1))
         loaded = next((one.revision for one in self._page_drafts if one.act == act), DraftRevision())

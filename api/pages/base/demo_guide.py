@@ -146,7 +146,7 @@ class TourProgress:
 
 
 def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
-    """Yield the tours that have begun this year, and then the next one."""
+    """Yield the progress of each demo tour that has begun this year, and then of the first that has not."""
     demonstration, queries = container.demonstration, container.case_queries
     if demonstration is None or demonstration.colleagues is None:
         return

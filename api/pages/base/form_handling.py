@@ -53,11 +53,10 @@ DRAFT_HEADER = "Draft-Location"
 def form_route(
     page: ShowPage, then: str | Callable[[Any], str] = build_receipt_case_url
 ) -> Callable[[Callable[..., Any]], Any]:
-    """Turn a function that handles a ``form`` into a route; see :func:`handle_submitted_form`.
+    """Decorate a function that handles a ``form`` to make it a route; see :func:`handle_submitted_form`.
 
-    ``page`` is the route that renders the form. It receives those of this route's parameters that
-    it declares, and they also fill the braces in ``then``. A function that is not ``async`` runs in
-    a thread.
+    ``page`` is the route that renders the form. This route's parameters are passed to ``page`` if it declares them,
+    and also fill the placeholders in ``then``. A function that is not ``async`` runs in a thread.
     """
 
     def wrap_handler_as_route(handler: Callable[..., Any]) -> Any:

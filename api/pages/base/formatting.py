@@ -220,7 +220,10 @@ class PageFormatter:
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
     def format_deadline(self, at: datetime) -> str:
-        """Format a deadline as “by 28 January”, or in days if overdue. “In 29 days” would read as the step's start."""
+        """Format a deadline as “by 28 January”, or as a number of days if it is overdue.
+
+        Readers would take “in 29 days” to mean when the step starts.
+        """
         found = self.build_deadline_view(at)
         return self.format_days_to_deadline(at) if found.is_late else self.say("page.nomination.by", day=found.day)
 

@@ -292,7 +292,10 @@ async def read_posted_form(request: Request) -> Form:
 
 
 def read_key_password_or_pin(form: Form, alternative_paper: str = "") -> str:
-    """Return the field `secret`; if the form has none, the FormError asks for `alternative_paper`, if given."""
+    """Return the password or PIN in the field `secret`; raise FormError if it is empty.
+
+    If the form has no such field and `alternative_paper` is given, the error asks for that upload instead.
+    """
     if alternative_paper and "secret" not in form.fields:
         raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{alternative_paper}")
     if not form.fields.get("secret"):
@@ -428,7 +431,7 @@ class Review:
 
 
 class ConfirmationNeeded(Exception):
-    """Raised before anything is recorded, to show the review or, without one, the form as it was filled in."""
+    """Raised before an act is recorded, to show its review page or else redisplay the filled-in form."""
 
     def __init__(self, review: Review | None = None) -> None:
         self.review = review or Review()

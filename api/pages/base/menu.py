@@ -104,7 +104,7 @@ class Menu:
 
 
 def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
-    """Build a user's menu. The main section has up to `MAX_WORK_ENTRIES` entries, those of the first roles first."""
+    """Build a user's menu. The main section has up to `MAX_WORK_ENTRIES` entries, in the order of the user's roles."""
     held = [one.role for one in actor.appointments if one.is_live(now)]
     own = dict.fromkeys((TASKS, *(one for role in held for one in _WORK_ENTRIES_BY_ROLE.get(role, (DECISIONS,)))))
     in_sight = list(own)[:MAX_WORK_ENTRIES]

@@ -160,7 +160,7 @@ ListedT = TypeVar("ListedT", bound=Nomination | CaseIndexRow)
 def list_cases_with_selected(
     query: Callable[..., Page[ListedT]], filters: NominationFilter, selected_ids: tuple[str, ...]
 ) -> tuple[ListedT, ...]:
-    """List up to `MAX_NOMINATIONS_PER_CASE` matching cases, followed by the chosen ones beyond that limit."""
+    """List up to `MAX_NOMINATIONS_PER_CASE` matching cases, then any of ``selected_ids`` that the limit cut off."""
     page = query(filters, limit=MAX_NOMINATIONS_PER_CASE)
     further = tuple({*selected_ids} - {one.id for one in page.items}) if page.next_cursor else ()
     more = query(replace(filters, ids=further), limit=MAX_NOMINATIONS_PER_CASE).items if further else ()

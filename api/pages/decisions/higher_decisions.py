@@ -20,7 +20,10 @@ def find_forwarded_nominations(ctx: PageContext, letter: Decision) -> Mapping[st
 
 
 def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:
-    """Build the URL to record the higher decision; empty if the user may not for any of the nominations."""
+    """Build the URL of the bulk act that records the higher level's decision on the letter's nominations.
+
+    Return "" if the user may record it for none of them.
+    """
     awaiting = [
         one.id
         for one in find_forwarded_nominations(ctx, letter).values()

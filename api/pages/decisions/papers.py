@@ -35,7 +35,7 @@ uploads_router = APIRouter(prefix="/papers", route_class=SnapshotRoute)
 
 @uploads_router.get("/{sha256}")
 def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> Response:
-    """Download an upload, or an image of its ``page``; never inline, lest it act as a page of this site."""
+    """Download an upload, or an image of its ``page``. An upload is never served inline, which would allow XSS."""
     container = ctx.container
     if page:
         check_visible(container.file_access.can_read_file(ctx.actor, sha256, ctx.now), "document", sha256[:64])

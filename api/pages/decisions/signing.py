@@ -123,7 +123,10 @@ def _read_listed_hashes(form: Form) -> dict[str, str]:
 @router.post("/all")
 @form_route(show_signing_page, str)
 def open_signing_batch_review(ctx: PasskeyConfirmed, form: Form) -> str:
-    """Return the URL of the review, with the clerk's choice on publishing. The form is posted as it may hold a PIN."""
+    """Return the URL of the batch's review page, including whether the clerk chose to publish.
+
+    The form uses POST because it may contain a PIN.
+    """
     return (
         f"/signing/all?act={form.parse_choice('act', BatchAct)}&publish={'yes' if form.get_text('publish') else 'no'}"
     )
@@ -159,7 +162,7 @@ def _find_signing_assignment(ctx: PageContext, decision: Decision) -> Assignment
 
 
 def _load_briefings(ctx: PageContext, act: BatchAct, papers: Iterable[DecisionToSign]) -> dict[str, Briefing]:
-    """Load the briefings for a signer. The clerk, who seals what is already decided, gets none."""
+    """Load the briefings for a signer; return none for a records clerk, who only seals signed decisions."""
     decisions = [one.decision for one in papers]
     if act is not BatchAct.SIGN or not decisions:
         return {}
@@ -205,7 +208,10 @@ def _record_decision_read(ctx: PageContext, form: Form, decision_id: str) -> Non
 
 
 def _check_unchanged_and_get_key_holder(ctx: PageContext, act: BatchAct, hashes: Mapping[str, str]) -> str:
-    """Return the key holder's id (user or seal); raise FormError if a decision changed since it was shown."""
+    """Return the id of the signing key's holder (the user or the office's seal).
+
+    Raise FormError if a decision has changed since the user saw it.
+    """
     pending = {one.decision.id: one for one in _list_decisions_to_sign(ctx, act)}
     changed = [one.decision for id_, one in pending.items() if hashes.get(id_, one.content_hash) != one.content_hash]
     if changed:

@@ -29,7 +29,7 @@ class SigningOptions:
 
     @property
     def hidden_acts(self) -> set[DecisionAct]:
-        """The acts that would be refused, or could not be completed."""
+        """The acts to hide from the user, because they would be refused or could not be completed."""
         digital = {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
         hidden = set() if self.can_sign_digitally else digital
         return hidden if self.methods.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}

@@ -69,7 +69,11 @@ def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
 
 
 def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> tuple[str, ...]:
-    """List a decision's nomination ids; if the action is to cancel or correct, those of its later changes, if any."""
+    """List a decision's nomination ids.
+
+    If `action` is "cancelled" or "corrected" and later decisions changed this one, list their nomination ids
+    instead.
+    """
     if not chain.startswith("decision:"):
         return ()
     queries, decision_id = ctx.container.case_queries, chain.removeprefix("decision:")

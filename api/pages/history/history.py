@@ -286,7 +286,7 @@ NARROW_FILTERS = ("unit_id", "honoured", "chain", "account_id")
 
 
 def _count_entries_of_action(action: str, tag_counts: Mapping[tuple[str, bool], int] | None) -> int | None:
-    """Count an action's entries from counts keyed by (tag, done on another's behalf)."""
+    """Sum the audit entries of `action` in `tag_counts`, whose keys are (tag, was done on another's behalf)."""
     if tag_counts is None:
         return None
     return sum(
@@ -340,7 +340,11 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
 
 
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
-    """Return who did the action. A signature entered by a clerk counts as the signer's only for signing or approval."""
+    """Return who did the action in this audit entry.
+
+    If a clerk entered a signature from paper, that is the signer when `action` is signing or approval, else the
+    clerk.
+    """
     entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
     if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer("", "", result_tag=entry.tag)

@@ -59,7 +59,7 @@ DATE_PARAMS = ("since", "until", "before")
 
 @dataclass(frozen=True)
 class QuestionReading:
-    """A parsed audit question. It is answered only if every word is understood and one page has all its filters."""
+    """A parsed audit question. It is answered only if every word is understood and one page supports its filters."""
 
     filters: Mapping[str, str]
     url: str
@@ -151,7 +151,7 @@ MAX_PHRASES = 4
 def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> list[tuple[str, str]]:
     """Look up the recipients whom a question may name; there are too many to preload.
 
-    The name of a user with an account means a recipient only after the word “for”.
+    A name that also belongs to a user account is taken as a recipient's only if it follows the word “for”.
     """
     official = ctx.name_lookup.names_by_account_id.get(parsed.meant.get("account_id", ""), "")
     phrases = sorted(parsed.unknown, key=len, reverse=True)[:MAX_PHRASES]
@@ -164,7 +164,7 @@ def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> li
 
 
 def _choose_answering_page(ctx: PageContext, filters: Mapping[str, str]) -> tuple[str, dict[str, str], dict[str, str]]:
-    """Return the path and query of the page that answers these filters best, and the filters that it lacks."""
+    """Return the path and query of the page that best answers these filters, and the filters it cannot apply."""
     rest = dict(filters)
 
     def take(*names: str) -> dict[str, str]:

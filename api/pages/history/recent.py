@@ -1,4 +1,4 @@
-"""The user's recent acts, each of which can be undone until someone builds on it."""
+"""The user's recent acts, each of which can be undone until a later act on its case prevents that."""
 
 from dataclasses import dataclass
 from datetime import date

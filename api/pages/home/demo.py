@@ -65,7 +65,7 @@ def _get_demonstration(ctx: PageContext) -> Demonstration:
 
 @router.post("/demo/tours/{bloc_id}")
 async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
-    """Let the other people act until it is the visitor's turn, then sign the visitor in for that step."""
+    """Run the simulated users' tasks until it is the visitor's turn, then sign the visitor in for that step."""
     demonstration = _get_demonstration(ctx)
     if is_cross_site_form(ctx):
         return RedirectResponse("/demo", 303)
@@ -111,7 +111,7 @@ def _perform_simulated_users_tasks(container: Container, bloc_id: str) -> str:
 
 @router.get("/demo/proposal")
 async def begin_sample_proposal(ctx: SignedIn) -> Response:
-    """Save a complete draft, so that a visitor needs no files, and open it."""
+    """Save a complete draft proposal with sample papers, so that a demo visitor needs no files, and open it."""
     colleagues = _get_demonstration(ctx).colleagues
     progress = await run_in_threadpool(lambda: ctx.demo_tour)
     if not (colleagues and progress and progress.round) or progress.case:
@@ -143,7 +143,7 @@ async def _store_sample_paper(
 
 @router.get("/demo/certificate")
 def show_tour_certificate(ctx: SignedIn) -> Response:
-    """Show the certificate that the last tour has led to."""
+    """Show the award certificate that resulted from the last demo tour."""
     _get_demonstration(ctx)
     tours = list(list_tours(ctx.container, ctx.now))
     case = next((one.case for one in reversed(tours) if one.case and one.case.stage is NominationStage.AWARDED), None)

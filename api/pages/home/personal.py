@@ -43,7 +43,7 @@ def delete_bookmark(link_id: int, ctx: SignedIn, form: Form) -> None:
 def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None) -> Response:
     """List the user's notices; opening the first page marks them as seen.
 
-    The link to the next page therefore carries `new_after`, the timestamp of the visit before.
+    The link to the next page therefore carries `new_after`, the time of the previous visit, to tell which are new.
     """
     personal, account_id = ctx.container.database.user_data, ctx.actor.account_id
     if new_after is None:

@@ -25,7 +25,7 @@ def redirect_to_openapi_document() -> Response:
 @router.get(f"{API_PREFIX}/docs")
 @router.get(f"{API_PREFIX}/docs/{{group}}")
 def redirect_to_swagger_ui(group: str = "") -> Response:
-    """Keep the released addresses of the API's manual working."""
+    """Redirect the API documentation's former URLs to Swagger UI."""
     return RedirectResponse("/docs?all" if group else "/docs")
 
 

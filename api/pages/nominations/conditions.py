@@ -27,7 +27,7 @@ def confirm_form_facts(
 ) -> AnyReceipt | None:
     """Confirm the ticked declarations, and declare and confirm the other facts with the dossier as their evidence.
 
-    Record nothing if the conditions would still refuse ``passing``.
+    Record nothing if the act ``passing``, which passes the appraisal, would be refused even with these facts.
     """
     case, records, receipt = NominationView(ctx, nomination_id), ctx.container.database.subject_records, None
     nomination, key = case.nomination, form.idempotency_key

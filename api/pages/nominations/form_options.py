@@ -23,7 +23,7 @@ from suyton.domain.rules.terms import SubjectKind, Unproven
 def _build_appraisal_form_options(
     ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
 ) -> FormOptions:
-    """Build the appraisal form's options. Passing with unproven conditions needs a remark, and none is suggested."""
+    """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
     papers = [FileField("appraisal", is_rare=True)]
     if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
         return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.unmet")])

@@ -59,7 +59,10 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
 def _load_nomination_page(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseIndexRow]:
-    """Load a page of nominations. Open ones for exceptional achievement come first, unless order or kind is given."""
+    """Load a page of nominations.
+
+    Unless a sort order or kind is given, open nominations for exceptional achievement come first.
+    """
     page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
     if ctx.query_params.get("order") or filters.kind:
         return page

@@ -92,9 +92,10 @@ def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePap
 
 
 def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference, *, is_new: bool) -> str:
-    """Label an upload by its kind, and its number if it is one of several pages.
+    """Label an upload by its kind of paper, adding “2/3” if it is one of several pages.
 
-    Say if it is new or replaced, or who sent it if several acts brought that kind.
+    The label also says if the upload is new or replaced. If several acts uploaded this kind of paper, it says
+    whether the unit or the bloc sent this one.
     """
     name, dossier = ctx.get_short_paper_label(paper.kind), case.dossier
     alike = [one for one in dossier.current if one.kind == paper.kind]
@@ -259,7 +260,7 @@ def _list_duplicates_for_appraiser(ctx: PageContext, case: Nomination) -> list[t
 def _render_nomination_tab(
     ctx: PageContext, case: NominationView, part: str, *, done_here: str = "", **facts: Any
 ) -> Response:
-    """Render one tab; `done_here` names an act whose form is the tab itself."""
+    """Render one tab of the nomination's page; `done_here` names an act whose form is the tab's main content."""
     nomination = case.nomination
     actor = limit_actor_to_case(ctx.container.case_queries, ctx.actor, nomination, ctx.now)
     offered = of_nomination.list_available_requests(nomination, actor, ctx.now)

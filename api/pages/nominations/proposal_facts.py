@@ -149,7 +149,7 @@ def describe_fact(ctx: PageContext, fact: Fact) -> str:
 
 
 def choose_evidence(papers: Sequence[DocumentReference]) -> DocumentReference | None:
-    """Choose the paper that proves the facts: the one uploaded for them, else the achievement report, else any."""
+    """Choose the evidence for declared facts: the paper uploaded as evidence, else the achievement report, else any."""
     return min(
         papers, key=lambda one: (one.kind != EVIDENCE_PAPER, one.kind != DocumentKind.ACHIEVEMENT_REPORT), default=None
     )

@@ -54,7 +54,7 @@ class AwardRequirements:
 def gather_award_requirements(
     ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form
 ) -> AwardRequirements:
-    """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack award or route."""
+    """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack the award or its route."""
     venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
     rule = rulebook.award(candidature.award_id)
     subjects = rule.subjects_for(candidature.kind)
@@ -134,7 +134,10 @@ def needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
 
 
 def _set_achievement_id(ctx: PageContext, case: Nomination) -> Nomination:
-    """Return the case with the achievement id that proposing it would assign: a movement has its own allowances."""
+    """Return the case with the achievement id that proposing it would assign.
+
+    The id is needed because each movement has its own allowances.
+    """
     if not case.achievement_name:
         return case
     typed = Candidature(case.unit_id, case.award_id, case.year, achievement_name=case.achievement_name)

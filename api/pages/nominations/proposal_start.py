@@ -32,7 +32,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 @dataclass(frozen=True)
 class Nominee:
-    """The person or collective that the answers on the start page name."""
+    """The person or collective whom the user chose on the proposal's start page."""
 
     id: str
     """Empty for the unit itself."""
@@ -57,7 +57,7 @@ class Nominee:
 def render_proposal_start(
     ctx: PageContext, openings: Sequence[AwardOpening], build_form_url: Callable[[BlocRound | None, Candidature], str]
 ) -> Response:
-    """Ask for whom and for what to propose; once the query parameters answer both, suggest awards."""
+    """Ask who is nominated and for which achievement; once the query parameters answer both, suggest awards."""
     unit_ids = list(dict.fromkeys(one.unit_id for one in openings))
     if not unit_ids:
         return ctx.render_page("nomination/openings.html", openings=openings)

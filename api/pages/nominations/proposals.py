@@ -144,7 +144,7 @@ def _render_form_with_saved_draft(
 
 
 def _has_draft_without_id(ctx: PageContext, candidature: Candidature) -> bool:
-    """Return whether an earlier release saved a draft under the form's own URL."""
+    """Return whether the user has a draft of this form without a draft id, as earlier releases saved them."""
     return any(draft.place == build_draft_url(None, candidature, "") for draft in ctx.saved_form_drafts)
 
 
@@ -164,7 +164,7 @@ def _choose_draft_id(
 
 
 def build_draft_url(round_: BlocRound | None, candidature: Candidature, draft_id: str) -> str:
-    """Build the URL under which a draft is saved. The id keeps apart the drafts for one award."""
+    """Build the URL under which a draft is saved. The id distinguishes several drafts for the same award."""
     url = build_proposal_form_url(round_, candidature)
     return f"{url}&{urlencode({'draft_id': draft_id})}" if draft_id else url
 
@@ -314,7 +314,10 @@ async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
 
 
 async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> Response:
-    """Handle the form. The query parameter `award_id` moves what was typed to another award's form."""
+    """Handle the posted proposal form.
+
+    If the query parameter `award_id` names another award, carry the typed values over to that award's form.
+    """
     posted = await read_posted_form(ctx.request)
     award_id, draft_id = ctx.query_params.get("award_id") or posted.get_text("award_id"), posted.get_text("draft_id")
     candidature = await run_in_threadpool(parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), award_id)

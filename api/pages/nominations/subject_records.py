@@ -419,7 +419,11 @@ def _format_fact_year(ctx: PageContext, has_school_years: bool, fact: RecordedFa
 
 
 def _list_duplicate_options(ctx: PageContext, subject: Subject, unit_records: list[Subject]) -> list[tuple[str, str]]:
-    """List possible duplicates at any unit, then the unit's other records of the kind, for a misspelt name."""
+    """List the records that could be joined to this one, as (id, label).
+
+    Possible duplicates at any unit come first. The unit's other records of the same kind follow, in case a name is
+    misspelt.
+    """
     namesakes = ctx.container.database.subject_records.list_possible_duplicates(subject)
     joined_ids = {record.earlier_id for record in unit_records}
     alike = [record for record in unit_records if record.kind is subject.kind and subject.id != subject.unit_id]

@@ -147,7 +147,7 @@ class NominationView:
 
     @cached_property
     def earlier_attempt(self) -> Nomination | None:
-        """Find the cancelled case after which this one was proposed."""
+        """The cancelled nomination that this one replaces, if any."""
         earlier = self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
         return earlier if earlier and allows_new_attempt(earlier) else None
 
@@ -196,7 +196,7 @@ class NominationView:
 
     @property
     def own_tasks(self) -> list[Task]:
-        """The user's tasks on this case; tasks on its round count only if they are the nominating unit's own work."""
+        """The user's tasks on this case, including those on its round that are the nominating unit's own work."""
         unit_id = self.nomination.unit_id
         return [
             task
@@ -273,9 +273,10 @@ class NominationView:
         ).verdict
 
     def list_facts_to_settle(self, finding: FindingShown) -> Iterator[tuple[str, dict[str, str], str]]:
-        """Yield (kind, parts, code) for each missing fact of a condition that can be entered in the appraisal form.
+        """Yield (kind, fields, code) for each fact that the finding lacks and that the appraisal form can ask for.
 
-        An award or an initiative needs its decision's details, so it is entered on the nominee's record.
+        Awards and initiatives are left out: they need their decision's details, so they are entered on the
+        nominee's record.
         """
         for code in self._list_needed_codes(finding):
             kind, parts = parse_needed_fact_code(code)
@@ -291,7 +292,7 @@ class NominationView:
 
     @property
     def facts_to_settle(self) -> dict[str, tuple[str, dict[str, str]]]:
-        """The kind and parts of each fact that the appraisal form asks for, by its code."""
+        """The kind and fields of each missing fact that the appraisal form asks for, keyed by the fact's code."""
         findings = self.findings_by_answer[Answer.CANNOT_TELL]
         return {code: (kind, parts) for one in findings for kind, parts, code in self.list_facts_to_settle(one)}
 
@@ -301,7 +302,7 @@ class NominationView:
 
     @property
     def findings_to_settle_on_record(self) -> list[FindingShown]:
-        """The unproven conditions that the appraisal form has no field for; their facts go on the nominee's record."""
+        """The unproven conditions that have no field in the appraisal form and need facts on the nominee's record."""
         return [
             one
             for one in self.findings_by_answer[Answer.CANNOT_TELL]

@@ -71,8 +71,8 @@ def assess_vote_secrecy(
 def may_break_tie(tally: Tally | None, queries: CaseQueries) -> bool:
     """Return whether the chair may be offered the form that breaks a tie.
 
-    Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
-    may then fit, which the domain decides.
+    Return False while a second ballot is due, unless a tied candidate has since withdrawn. The remaining candidates
+    may then fit within the quota, which the domain checks.
     """
     if not needs_second_ballot(tally):
         return True
@@ -155,7 +155,7 @@ def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
 
 
 def _find_opinion_deadline(queries: CaseQueries, ballot: Ballot) -> datetime | None:
-    """Return until when a sitting's count waits for written opinions; None if it waits for none."""
+    """Return the time until which a sitting's count waits for written opinions; None if it awaits none."""
     case_type, _, owner_id = ballot.owner.partition(":")
     if case_type != "sitting":
         return None
@@ -210,7 +210,10 @@ def build_blank_vote_line_errors(form: Form, paper_sections: Iterable[BallotPape
 @router.post("/{ballot_id}/papers")
 @form_route(show_ballot, "/ballots/{ballot_id}")
 async def cast_ballot_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Cast a vote, stored only in the ballot box. The browser does the confirming, so choices are sent once."""
+    """Cast a vote, which is stored only in the ballot box.
+
+    The confirmation step runs in the browser, so the choices are sent to the server only once.
+    """
     if form.get_text("unread"):
         raise FormError("paper_unread")
     try:

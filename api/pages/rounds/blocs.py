@@ -91,8 +91,8 @@ def _list_years_to_appoint_leaders(
 ) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
 
-    First comes the latest planned year, or the next if that has a round; then the other working
-    years without a round.
+    The first is the bloc's latest planned year, or the year after if that one already has a round. The other open
+    award years follow. Years that have a round are left out.
     """
     if not _can_appoint_bloc_leaders(ctx, bloc):
         return []

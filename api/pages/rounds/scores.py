@@ -181,7 +181,10 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
 
 
 def _list_cells_to_decide(round_: BlocRound, grid: ScoreGrid, form: Form) -> list[ScoreCell]:
-    """List the cells whose scores differ and those that the user added; all cells when correcting total scores."""
+    """List the score cells for the adoption form: those whose scores differ, and those that the user added.
+
+    When the scores of a round without a score table are being corrected, list all cells.
+    """
     if round_.stage is not RoundStage.SCORING and round_.table is None:
         return [*grid.cells_by_key.values()]
     keys = (*form.get_fields_with_prefix(PICK), form.get_text("more"))

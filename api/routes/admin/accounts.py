@@ -39,7 +39,7 @@ def list_staff(caller: SignedIn, queries: CaseQueriesDep, database: DatabaseDep,
     ),
 )
 def get_invitation_link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShown:
-    """Get the unused single-use link for choosing a password. For administrators, but no read-only token."""
+    """Get the unused single-use link for choosing a password. For administrators; a read-only token is refused."""
     person = container.database.people.get_person(account_id)
     check_administers_account(caller.actor, person, caller.at)
     if caller.reads_only:  # the link gives full access to the account

@@ -83,10 +83,10 @@ async def link_signing_certificate(
     response: Response,
     container: AppContainer,
 ) -> BindingReceipt:
-    """Link a certificate, as the province's administrator.
+    """Link a signing certificate to its holder, as the province's administrator.
 
-    One that could never sign is refused. One that lacks its authority or a revocation list is
-    linked, and `problem` names the cause.
+    A certificate that could never sign is refused. If only its trusted authority or a revocation list is missing,
+    it is linked, and `problem` says what is missing.
     """
     bind_, content = container.acts.certificates.bind_certificate, body.certificate.encode()
     receipt = await bind_(caller.actor, key, body.holder, content, "PEM")

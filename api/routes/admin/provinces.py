@@ -177,7 +177,7 @@ def get_council(council_id: str, caller: SignedIn, database: DatabaseDep) -> Cou
     responses=describe_errors(errors.RulesMissing),
 )
 def list_awards(caller: SignedIn, province_id: CallerProvince, rulebooks: RulebooksDep, year: int = 0) -> AwardsShown:
-    """List the awards of `year` (default: the first still open) with their rules, and the rule pack and why."""
+    """List the awards of `year` (default: the first open year) with their rules, and say which rule pack applies."""
     rules = rulebooks.in_force(province_id)
     year = year or get_year_under_review(rules, caller.today_in_vietnam)
     rulebook = rules.select_rulebook_for_year(year)

@@ -33,7 +33,7 @@ class AssignmentActs:
         return self.database.accounts.revoke_assignment(assignment_id, act, from_start=request.from_start)
 
     def _find_province_id(self, request: Assign, at: datetime) -> str:
-        """Return the id of the actor's province, or "", which the domain refuses."""
+        """Return the id of the actor's province, or "" if there is none, so that the domain refuses the act."""
         if request.paper:
             with suppress(Unknown):
                 return get_staff_province_id(self.database.case_queries.list_provinces(), request.actor, at)

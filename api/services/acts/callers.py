@@ -18,14 +18,14 @@ def get_actor_key_and_time(actor: Actor, key: str) -> tuple[Actor, str, datetime
 
 
 def find_administered_province(actor: Actor, at: datetime) -> str:
-    """Return the province that the actor administers, or "", which the domain refuses."""
+    """Return the province that the actor administers, or "" if there is none, so that the domain refuses the act."""
     return next(iter(actor.scopes(Role.ADMINISTRATOR, at)), "")
 
 
 def find_managed_province(database: Database, actor: Actor, at: datetime) -> tuple[str, str]:
     """Return the ids of the province that the actor manages and of its standing body.
 
-    Both are empty if there is none, which the domain then refuses.
+    Both are empty if the actor manages no province; the domain then refuses the act.
     """
     scopes = {*actor.scopes(Role.STANDING_OFFICER, at), *actor.scopes(Role.ADMINISTRATOR, at)}
     for province in database.case_queries.list_provinces():

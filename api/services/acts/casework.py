@@ -27,7 +27,7 @@ class CaseworkActs:
         return self.database.casework.set_officer(case, officer, instead_of, act)
 
     def _load_officer(self, account_id: str) -> Actor:
-        """Load an account. An unknown one is refused like one without the role, which reveals nothing."""
+        """Load an account. An unknown account gets the same refusal as one without the role, to hide which exist."""
         try:
             return self.database.accounts.get_actor(account_id)
         except Unknown:

@@ -45,9 +45,9 @@ from suyton.ports import Paperwork, Rulebooks
 class Acts:
     """Holds the services that perform acts, one per type of case. Each act runs under the caller's idempotency key.
 
-    An act returns the receipt of its audit entry, and the same receipt on a retry. It raises a
-    DomainError if refused, TemporalUnavailable if the outcome is unknown, or EffectsPending if it is in the
-    audit log but its workflow may not know.
+    An act returns the receipt of its audit entry, and the same receipt on a retry. It raises a DomainError if
+    refused, TemporalUnavailable if the outcome is unknown, or EffectsPending if the act is in the audit log but its
+    workflow may not have processed it.
     """
 
     def __init__(

@@ -136,7 +136,11 @@ class RequestEnricher:
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
     def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
-        """Add how the case began and, outside a round, that day's national rules plus its original provincial rules."""
+        """Add the case's original rules and arrival time to a request that sets its day of receipt.
+
+        For a case outside a round, also add the rules that will apply: the national rules of the new day, with the
+        provincial rules that the case began with.
+        """
         case, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
@@ -236,7 +240,7 @@ class RequestEnricher:
         return replace(request, signer_name=signer.name, signer_role=signer.role)
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
-        """Return the decision as this paper entry would leave it; raise as the act would."""
+        """Return the decision as it would be after this paper entry; raise any error that the act would raise."""
         completed = self._add_signer_wages_and_scan(decision, request)
         step = dry_run_paper_issue_or_correction(self.papers, decision, completed, datetime.now(UTC))
         return self.database.paper_entries.dry_run_paper_decision_step(step)

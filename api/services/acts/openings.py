@@ -164,12 +164,12 @@ class CaseOpener:
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal or a cancellation for the office's error.
 
-        ``omitted_fields`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
-        DossierIncomplete, DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or
-        BlocTakesNone if an omitted field cannot be inferred.
+        `fill_proposal_defaults` fills in the ``omitted_fields``. Raises AlreadyProposed, DossierIncomplete,
+        DocumentMissing, NotAMember and the errors of `validate_candidature_get_route`; UnitNeeded or BlocTakesNone
+        if an omitted field cannot be inferred.
 
-        ``facts``, which the caller has checked, are then declared on the nominee's record, which the proposal may have
-        created. A retry declares those that an earlier attempt did not reach.
+        After proposing, declare ``facts`` on the nominee's record, which the proposal may have created. The caller
+        must have validated them. A retry declares the facts that an interrupted attempt left out.
         """
         if facts and evidence:
             await run_in_threadpool(self._file_access.check_may_attach, actor, (evidence,))
@@ -232,7 +232,7 @@ class CaseOpener:
     def preview_nomination(
         self, actor: Actor, candidature: Candidature, summary: str, *, omitted_fields: Collection[str] = ()
     ) -> Nomination:
-        """Build an unsent nomination to render its papers; raise as proposing it would."""
+        """Build a nomination without sending it, to render its papers; raise the errors that proposing it would."""
         request = Propose(actor, summary)
         draft = self.build_nomination_case(
             request, self._complete_candidature(actor, candidature, omitted_fields)
@@ -479,7 +479,7 @@ class CaseOpener:
     def _try_building_case(
         self, sent_act: SentAct, build_case: Callable[[], AnyCase]
     ) -> Receipt | AnyCase | errors.DomainError:
-        """Return the receipt if the act is done already, else the new case or the refusal."""
+        """Return the act's receipt if it is already recorded; else build and return the case, or the DomainError."""
         if done := self._sender.find_receipt(sent_act):
             return done
         try:

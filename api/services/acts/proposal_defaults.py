@@ -83,7 +83,10 @@ def fill_proposal_defaults(
 
 
 def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dict[str, str]:
-    """Return an error message's values: the year's round id of the unit's latest bloc, or the variant ``no_bloc``."""
+    """Return the values for an error message: the id of this year's round in the unit's latest bloc.
+
+    If the unit has never been in a bloc, return the message variant ``no_bloc`` instead.
+    """
     years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
     latest = next(years, None)
     return {"round": build_round_id(latest.bloc_id, year)} if latest else {"variant": "no_bloc"}
@@ -92,7 +95,11 @@ def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dic
 def _fill_nominee(
     finder: NomineeFinder, candidature: Candidature, omitted: Collection[str], doubt_new_details: bool
 ) -> Candidature:
-    """Link the candidature to its nominee's record. Older clients get PossibleNamesake only if several match."""
+    """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain.
+
+    Older API clients, which send neither ``ask_about_namesakes`` nor identifying details, get that error only if
+    several records have the name.
+    """
     if candidature.home_unit_id == candidature.unit_id:
         candidature = replace(candidature, home_unit_id="")
     if candidature.subject_id:

@@ -45,7 +45,7 @@ def _get_signature_field_name(certificate: BoundCertificate) -> str:
 
 
 def _choose_first_step(request: Request[Decision], decision: Decision) -> Request[Decision]:
-    """Return the act with which a request begins: sealing with the office's key numbers the decision first."""
+    """Return `Number` if the request issues a still unnumbered decision with the server's key; else the request."""
     needs_number = isinstance(request, Issue) and request.document is None and decision.stage is DecisionStage.SIGNED
     return Number(request.actor) if needs_number else request
 
@@ -75,7 +75,11 @@ class SigningActs:
         )
 
     def load_and_check(self, sent_act: SentAct) -> tuple[Decision, Receipt | None]:
-        """Load the act's decision, and its receipt if it is recorded. Otherwise check that it may be done now."""
+        """Return the act's decision, with the act's receipt if it is already recorded.
+
+        If it is not recorded, raise a DomainError if the province's signing mode or the final check forbids the
+        act.
+        """
         # Load the case before the receipt, or a concurrent retry could cause a false refusal.
         decision = self._sender.load_case(sent_act)
         if receipt := self._sender.find_receipt(sent_act):
@@ -119,8 +123,8 @@ class SigningActs:
     async def sign_decision(self, actor: Actor, key: str, decision_id: str, secret: str) -> Receipt:
         """Prepare the PDF and sign it with the signer's server-side key.
 
-        Raises as the Signer port does, or ReadOtherwise if the signer read a different file.
-        Nothing is signed then.
+        Raises the errors of the Signer port, or ReadOtherwise if the signer read a different file. In both cases
+        nothing is signed.
         """
         sent_act, now = SentAct(decision_id, Sign(actor), key), datetime.now(UTC)
         draft, receipt = await run_in_threadpool(self.load_and_check, sent_act)
@@ -171,7 +175,10 @@ class SigningActs:
         return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed, publish)))
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
-        """Raise EarlierSignatureInvalid if the signature is now invalid. A numbered decision cannot be sent back."""
+        """Raise EarlierSignatureInvalid if the decision's signature is no longer valid.
+
+        Call this before numbering, because a numbered decision cannot be sent back.
+        """
         if state.stage is not DecisionStage.SIGNED or state.signed_paper is None:
             return
         Number(actor).require_permission(state, datetime.now(UTC))

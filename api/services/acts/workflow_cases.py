@@ -45,9 +45,10 @@ class WorkflowActs:
         return await self.sender.send_act(act, is_new=is_new)
 
     def _check_input_and_load_case(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
-        """Check an act's files and text; return its case if restartable, and whether the act is new.
+        """Check an act's files and text; return (case, whether the act is new).
 
-        Raises DocumentMissing, Unknown, and for a new act SignUnprintable.
+        The case is None unless this act may restart its workflow. Raises DocumentMissing, Unknown, and for a new
+        act SignUnprintable.
         """
         request = act.request
         self.file_access.check_may_attach(request.actor, request.attached_files)

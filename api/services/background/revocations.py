@@ -42,7 +42,10 @@ class RevocationRefresher(PeriodicTask):
             remember_revocations(self._trust.load_snapshot(), self._database.revocations, files)
 
     def _load_unexpired_certificates(self, provinces: tuple[str, ...]) -> list[bytes]:
-        """Load unexpired certificates, even unlinked ones: a lost token's revocation may predate its signatures."""
+        """Load unexpired certificates, including unlinked ones.
+
+        A lost token's certificate may be revoked with a date before the signatures that it made.
+        """
         certificates, now = self._database.certificates, datetime.now(UTC)
         files = (
             certificates.file(bound.certificate.fingerprint)

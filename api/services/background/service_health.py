@@ -115,7 +115,10 @@ class ServiceHealth:
             TROUBLE.labels(kind).set(kind in found)
 
     async def check_temporal(self, polled_after: datetime | None = None) -> tuple[HealthProblem, ...]:
-        """Check Temporal and the workers. If one is healthy, ignore those that last polled before ``polled_after``."""
+        """Check Temporal and the workers.
+
+        If any worker is healthy, ignore the workers that last polled before ``polled_after``.
+        """
         if self._client is None:
             return (HealthProblem("engine_away"),)
         try:

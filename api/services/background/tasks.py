@@ -124,6 +124,7 @@ class MemberWatch(PeriodicTask):
         await run_in_threadpool(self._follow_changes, datetime.now(UTC))
 
     def _follow_changes(self, now: datetime) -> None:
+        """Drop merged units from open ballots, and invite new council members to open sittings."""
         self._database.ballot_box.drop_absorbed_voters(now)
         for sitting in self._database.case_queries.list_open_sittings(EVERYTHING):
             council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)

@@ -124,7 +124,8 @@ def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -
 def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decision:
     """Return an issued decision with later corrections and cancellations applied.
 
-    For a correction, return the corrected decision with only the corrected recipients.
+    If the decision is itself a correction, return the decision that it corrects, with only the corrected
+    recipients.
     """
     corrects = decision.kind is DecisionKind.CORRECT
     granted = sources.case_queries.get_decision(decision.refers_to) if corrects else decision
@@ -186,7 +187,7 @@ def render_decision_pdf(
 
 
 def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
-    """Render a decision that is not stored yet, without a verification code: sending it draws another one."""
+    """Render a decision that is not stored yet. Omit the verification code, which changes when it is submitted."""
     return _render_draft_pdf(sources, replace(decision, code=""), is_printed=False, is_download=False).content
 
 

@@ -81,7 +81,7 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
 
 
 def _get_unit_as_proposed(sources: PaperSources, nomination: Nomination) -> Unit:
-    """Return the unit under its name when it proposed, with no short name if renamed since."""
+    """Return the unit with the name it had when it proposed; omit the short name if it was renamed since."""
     unit = sources.case_queries.get_unit(nomination.unit_id)
     if unit.name == nomination.unit_name:
         return unit

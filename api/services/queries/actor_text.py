@@ -42,7 +42,7 @@ class ActorFormatter:
         return self.format_name(sealed, *besides)
 
     def format_represented_party(self, sealed: SealedEntry) -> str:
-        """Name on whose behalf an act was done; for a signature, on whose behalf its signer signed."""
+        """Name on whose behalf an act was done or, for a signature, on whose behalf the signer signed."""
         signature, by = sealed.signature, sealed.caused_by or sealed.entry
         if signature and signature.entered_by:
             is_current = signature.status is SignatureStatus.CURRENT

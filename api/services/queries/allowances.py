@@ -1,4 +1,4 @@
-"""The use of allowances as a reader may see it: counts, never the other cases."""
+"""Reports how much of each allowance is used. A reader sees counts, but never which other cases use it."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -59,7 +59,10 @@ class CaseOverAllowance:
 
 
 def list_case_allowances(database: Database, visibility: Visibility, case: Nomination) -> list[AllowanceStatus]:
-    """List a case's allowances for its unit and the central offices. Only the latter see a sitting's count."""
+    """List a case's allowances, for its unit and the central offices.
+
+    Only the central offices see how much of a sitting's allowance is used.
+    """
     if not may_read_unit_data(visibility, case.unit_id):
         return []
     is_central = visibility.can_read_whole_province(case.province_id)

@@ -62,9 +62,11 @@ def load_case_history(
 def _load_confirmations(
     database: Database, visibility: Visibility, case: Nomination, rulebook: Rulebook
 ) -> tuple[dict[str, Fact], list[SealedEntry]]:
-    """Load the nominee's facts that the award needs or the dossier proves, and their entries until the case ended.
+    """Load the nominee's facts that are relevant to this case, and the audit entries that confirm them.
 
-    Disciplinary measures and holds are read only on the record, which logs its readers.
+    A fact is relevant if the award needs it or its evidence is in the dossier. Entries after the case ended are
+    left out. So are disciplinary measures and holds: they are shown only on the nominee's record, where reads are
+    logged.
     """
     if case.destroyed_at:
         return {}, []
@@ -107,7 +109,7 @@ def _list_decision_steps(
 
 
 def _drop_shown_signer(sealed: SealedEntry, signed_chains: set[str]) -> SealedEntry:
-    """Remove the signer from an entry caused by a signature that is shown separately; keep the decision number."""
+    """Remove the signer from an entry if the history also shows the signature that caused it; keep the number."""
     cause = sealed.caused_by
     if cause is None or cause.chain not in signed_chains or cause.tag not in SIGNATURE_TAGS or not cause.number:
         return sealed

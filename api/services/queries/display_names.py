@@ -93,7 +93,7 @@ class DisplayNames:
 
     @cached_property
     def names_by_account_id(self) -> dict[str, str]:
-        """Map accounts to their names; a namesake's has their unit, role or username in brackets."""
+        """Map account ids to names; namesakes get their unit, role or username in brackets."""
         return self._accounts.list_labels_by_id(end_of_day(self._today), self._name_role)
 
     @cached_property

@@ -78,7 +78,7 @@ class DeadlineSources:
         """The id of each decision's first nomination, by decision id."""
 
     def find_clauses_for_tasks(self, tasks: Iterable[Task]) -> dict[Task, Citation | None]:
-        """Map each task to the clause that sets its deadline; None if set by hand or absent."""
+        """Map each task to the legal clause that sets its deadline; None if it has no deadline or one set by hand."""
         all_tasks = tuple(tasks)
         timed = [task.subject.partition(":")[::2] for task in all_tasks if task.until]
         drafts = {subject for case_type, subject in timed if case_type == "decision"} - set(self._first_of)

@@ -13,7 +13,7 @@ _VOCABULARY_BY_FIELD = {"scope": "initiative_scope", "level": "discipline_level"
 
 
 def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
-    """Translate a refusal's structured facts for its message; of findings, only the first."""
+    """Translate the structured values in a refusal for its message. Of several findings, keep only the first."""
     formatted = dict(facts)
     if vocabulary := _VOCABULARY_BY_FIELD.get(facts.get("field", "")):
         codes = facts["allowed"].split(", ")
@@ -88,7 +88,7 @@ def format_entry_actor(wording: Wording, language: Language, audit_entry: Sealed
 def format_signer_and_entered_by(
     wording: Wording, language: Language, signature: RecordedSignature, decision_number: str, *details: str
 ) -> str:
-    """Format the signer and who entered the signature; ``details`` describe the latter."""
+    """Format who signed and who entered the signature; ``details`` follow the name of the person who entered it."""
     entered_by = ", ".join((signature.entered_by, *details))
     if signature.status is not SignatureStatus.CURRENT:
         key = f"signature.{signature.status}"
@@ -99,7 +99,10 @@ def format_signer_and_entered_by(
 
 
 def format_entry_cause(wording: Wording, language: Language, cause: Cause, *details: str) -> str:
-    """Format who caused a system audit entry, with votes and number; a generic message also gets ``details``."""
+    """Format who caused an automatic audit entry, with the votes and the decision number if any.
+
+    ``details`` follow the person's name, unless the cause has a message of its own in the wording.
+    """
     signed_for = cause.capacity == "for_the_chairman"
     key = f"cause.{'signed_for' if signed_for else cause.tag.rpartition(':')[2]}"
     votes = "" if cause.of is None else wording.format_message(language, "cause.votes", **vars(cause))

@@ -195,9 +195,9 @@ def _find_periods_with_word_indexes(
 def _read_date_range(
     words: tuple[QuestionWord, ...], periods: list[tuple[Period, range]]
 ) -> tuple[date | None, date | None, set[int]]:
-    """Read “A”, “from A”, “until A” or “from A until B” as a first day, a last day and the words' indexes.
+    """Parse “A”, “from A”, “until A” or “from A until B” into (first day, last day, indexes of the words used).
 
-    Periods in any other arrangement are not understood, and take no words.
+    Return (None, None, set()) if the periods are arranged in any other way.
     """
     match periods:
         case [(period, place)]:

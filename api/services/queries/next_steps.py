@@ -58,7 +58,7 @@ class NextStep:
 def list_steps_of_caller(
     queries: CaseQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
 ) -> list[NextStep]:
-    """List the awaited steps that the actor may take, and then the other acts that are open to them."""
+    """List the awaited steps that the actor may take, followed by the other acts that the actor may do now."""
     actor = limit_actor_to_case(queries, actor, case, at)
     tasks = _list_awaited_tasks(queries, visibility, case)
     steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
@@ -98,14 +98,17 @@ def _list_awaited_tasks(queries: CaseQueries, visibility: Visibility, case: Stor
 
 
 def _list_item_tasks(case: BlocRound | Sitting) -> Iterator[Task]:
-    """Yield the secretary's next step in an item-by-item vote. It is done in the meeting, so no task list has it."""
+    """Yield the secretary's next step in an item-by-item vote.
+
+    The step is done during the meeting, so it appears in no task list.
+    """
     if isinstance(case, Sitting) and case.stage is SittingStage.VOTING and case.vote_by is VoteBy.ITEM_BY_ITEM:
         act = SittingAct.CLOSE_ITEM if items.find_open_item_vote(case) else SittingAct.OPEN_ITEM
         yield Task(case.chain, act, Role.COUNCIL_SECRETARY, case.council_id, case.stage_since)
 
 
 def _may_do_task(case: StoredCase, task: Task, actor: Actor, at: datetime) -> bool:
-    """Return whether the task is the actor's, or one that their office may do too, as a deputy does a leader's."""
+    """Return whether the task is assigned to the actor or their role allows it, as for a bloc's deputy leader."""
     if task.account_id:
         return task.account_id == actor.account_id
     if actor.holds(task.role, task.scope_id, at):
@@ -146,8 +149,9 @@ def find_missing_steps(
 ) -> tuple[errors.DomainError, list[NextStep]]:
     """Return an act's refusal and the steps that must come first. ``chain`` is the case that the act names, or "".
 
-    A refusal that would hide a missing step, such as Unknown for a round that is not open yet, becomes StepMissing.
-    One that only waits for a count becomes Unsettled, which clients retry. The steps are only those that the actor may see.
+    A refusal whose real cause is a missing step, such as Unknown for a round that is not open yet, is replaced by
+    StepMissing. If only the vote count is still pending, it is replaced by Unsettled, which clients retry. Only
+    steps that the actor may see are returned.
     """
     facts = error.facts
     if isinstance(error, errors.StepMissing):
@@ -190,6 +194,7 @@ def _is_vote_over(database: Database, visibility: Visibility, chain: str, stage:
 def _list_steps_behind_other_refusal(
     database: Database, visibility: Visibility, error: errors.DomainError, chain: str
 ) -> list[NextStep]:
+    """List the steps that a NoCandidates refusal, or an Unknown round or ballot, shows to be missing."""
     if isinstance(error, errors.NoCandidates):
         return [NextStep(chain, NominationAct.PROPOSE, Role.UNIT_OFFICER)] if chain.startswith("round:") else []
     noun, missing_id = error.facts["noun"], error.facts["id"]
@@ -220,7 +225,7 @@ def _list_awaited_steps(database: Database, visibility: Visibility, chain: str) 
 
 
 def _list_steps_to_open_round(queries: CaseQueries, visibility: Visibility, round_id: str) -> list[NextStep]:
-    """List the step towards a round that does not exist yet; none if its bloc is not the reader's."""
+    """List the next step needed to open a round that does not exist yet; empty if the reader may not see its bloc."""
     try:
         year, bloc_id = bloc_round.split_round_id(round_id)
         bloc = queries.get_bloc(bloc_id)

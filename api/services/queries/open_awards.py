@@ -20,7 +20,7 @@ from suyton.ports import Rulebooks
 
 @dataclass(frozen=True)
 class AwardOpening:
-    """Awards for which a unit may put somebody forward now: in its bloc's round, or all year."""
+    """The awards that a unit may propose now, either in its bloc's round or at any time of year."""
 
     unit_id: str
     year: int

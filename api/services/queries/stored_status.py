@@ -1,4 +1,4 @@
-"""The status of a case as the database has it, for when its workflow cannot be asked."""
+"""Reads a case's status from the database, for when its workflow cannot be queried."""
 
 from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase

@@ -19,7 +19,7 @@ MAX_RESULTS_CHARS = 240
 
 
 def list_summary_lines(wording: Wording, language: Language, summary: CaseSummary) -> Iterator[tuple[str, str]]:
-    """Yield a label and a text for each known part, except the nominee and the award, which head a summary."""
+    """Yield (label, text) for each known part of a summary, except the nominee and award, which are its heading."""
     say, label = partial(wording.format_message, language), partial(wording.get_label, language)
     if summary.merit:
         yield say("field.merit"), summary.merit
@@ -104,7 +104,7 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
 
 
 def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
-    """Format the votes in favour, every other count that is not zero, the day, and a result that is not a pass."""
+    """Format a vote: the votes in favour, other non-zero counts, the date, and the result unless it is a pass."""
     say = partial(wording.format_message, language)
     others = {"no": vote.no, "abstain": vote.abstain, "recused": vote.recused, "not_cast": vote.not_cast}
     counts = [say(f"summary.votes.{name}", count=count) for name, count in others.items() if count]

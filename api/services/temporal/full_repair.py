@@ -25,7 +25,10 @@ class RepairReport:
 
 
 def list_pending_messages_and_counts(database: Database) -> tuple[CaseGap, ...]:
-    """List the cases with undelivered messages (their number is in `registered`), and those whose vote count is due."""
+    """List the cases that have undelivered messages or a vote count that is due.
+
+    For undelivered messages, `CaseGap.registered` is their number.
+    """
     progress = database.progress
     return (
         *(CaseGap(one.sender, Gap.UNHEARD, one.count) for one in database.messages.list_backlogs()),
@@ -34,7 +37,10 @@ def list_pending_messages_and_counts(database: Database) -> tuple[CaseGap, ...]:
 
 
 async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_database: bool = False) -> RepairReport:
-    """Repair what can be repaired without loss; with ``trust_database``, also give up acts that only Temporal has."""
+    """Repair every case that can be repaired without losing an act.
+
+    With ``trust_database``, also discard the acts that are in Temporal but not in the database.
+    """
     owed = await run_in_threadpool(list_pending_messages_and_counts, database)
     voting = await run_in_threadpool(database.progress.list_voting_chains)
     without_key = await repairs.list_ballots_without_key()

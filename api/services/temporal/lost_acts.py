@@ -19,7 +19,10 @@ from workflows.base.ids import is_workflow_case_chain
 async def list_cases_with_unknown_act(
     queries: CaseQueries, client: Client, since: datetime, until: datetime
 ) -> list[str]:
-    """List the cases whose last act in this period is unknown to their latest workflow run; an earlier may know it."""
+    """List the cases whose last user act in this period is missing from their latest workflow run.
+
+    An earlier run of the workflow may still have processed that act.
+    """
     entries = await run_in_threadpool(_list_last_user_acts, queries, since, until)
     return [one.chain for one in entries if not await _is_known_to_temporal(client, one)]
 

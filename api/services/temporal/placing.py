@@ -27,7 +27,7 @@ async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
 
 
 async def wait_for_effects(count_pending: Callable[[], int]) -> None:
-    """Wait until a recorded act's effects are readable. Database errors are only logged, so as to keep the receipt."""
+    """Wait until a recorded act's effects are readable. Only log database errors, so the caller gets the receipt."""
     try:
         await _poll_until_zero(count_pending, RECEIPT_STALLED_SECONDS)
     except SQLAlchemyError as error:

@@ -102,7 +102,10 @@ class Reconciler(PeriodicTask):
         await self._repairs.starts.recheck_attributes(are_new=bool(missing))
 
     async def _list_cases_at_other_stage(self, is_thorough: bool) -> list[str]:
-        """List the cases that are open without a run, closed with one, or at another stage than their run."""
+        """List the cases whose stored stage disagrees with their workflow run.
+
+        This includes open cases without a running workflow, and closed cases with one.
+        """
         stored = await run_in_threadpool(self._database.progress.map_open_case_stages)
         running = {
             run.id: run.typed_search_attributes.get(STAGE, "")

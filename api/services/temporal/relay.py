@@ -12,7 +12,7 @@ FIRST_WAIT_PASSES, LONGEST_WAIT_PASSES = 2, 256
 
 
 class MessageRelay(PeriodicTask):
-    """Signals a case's stored messages if none was processed for two seconds, and starts missing receiver workflows."""
+    """Delivers a case's stored messages if none was processed for two seconds; starts the receiver if needed."""
 
     name = "messages"
     pause_seconds = 1.0

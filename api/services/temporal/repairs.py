@@ -58,7 +58,7 @@ log = logging.getLogger("suyton.repairs")
 
 
 class Gap(StrEnum):
-    """How the database and Temporal differ on a case."""
+    """The kind of mismatch between a case in the database and its workflow in Temporal."""
 
     GONE = "gone"
     """The case is open, but no workflow is running."""
@@ -231,7 +231,10 @@ class WorkflowRepairer:
         return Obstacle.LASTING
 
     async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
-        """Classify a refusal's cause as cleared, clearing or permanent; a restored workflow may have stale state."""
+        """Classify a refusal's cause as already cleared, about to clear, or permanent.
+
+        A refusal can be temporary because a restored workflow may have stale state.
+        """
         if isinstance(refusal, Unavailable):
             # Temporal may have repeated an old result, so a retry may succeed.
             return Obstacle.GONE
@@ -271,7 +274,10 @@ class WorkflowRepairer:
         return found is None or found.gap in REPAIRABLE_GAPS
 
     async def restart_lost_draft(self, chain: str) -> None:
-        """Restart the missing workflow of the draft decision that lists this nomination, which may want to leave it."""
+        """Restart the missing workflow of the draft decision that lists this nomination.
+
+        The nomination may need that workflow in order to leave the draft.
+        """
         if chain.startswith("nomination:") and not await self._is_case_closed(chain):
             nomination = await run_in_threadpool(self._queries.get_nomination, chain.partition(":")[2])
             if nomination.stage is NominationStage.IN_SIGNING:
@@ -289,7 +295,10 @@ class WorkflowRepairer:
         return found
 
     async def close_gap(self, found: CaseGap) -> None:
-        """Signal a workflow that is behind the database to catch up; restart it for any other gap. Void no ballot."""
+        """Repair a mismatch: signal a workflow that is behind the database to catch up, and otherwise restart it.
+
+        This never voids a ballot.
+        """
         if found.gap is not Gap.BEHIND:
             await self.restart_workflows([found])
             return
@@ -311,7 +320,7 @@ class WorkflowRepairer:
             await self._start_from_database(message.receiver)
 
     async def reload_and_void_keyless_ballots(self, chain: str) -> None:
-        """Make a running workflow reload everything, and void a ballot whose key is gone. Only an operator asks this."""
+        """Make a running workflow reload its state and void any ballot whose key is lost. For operators only."""
         await send_signal(self._client, chain, RecoverableWorkflow.resume, ResumeRequest(chain))
 
     async def _terminate_inspected_run(self, case_gap: CaseGap) -> None:

@@ -97,8 +97,8 @@ class ActSender:
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
         """Wait until the pending messages of a new act's case, and of the nominations that it names, are processed.
 
-        Returns True if it waited and all were taken. Raises Unsettled if the caller's roles changed meanwhile, so that
-        the request is authorised again.
+        Returns True if there were messages and all were processed. Raises Unsettled if the caller's roles changed
+        meanwhile, so that the request is authorised again.
         """
         count = partial(self._messages.count_awaited, sent_act.chain, nomination_ids)
         if not await run_in_threadpool(count) or await self.find_receipt_async(sent_act):
@@ -111,11 +111,11 @@ class ActSender:
         return is_placed
 
     async def send_act(self, sent_act: SentAct, *, is_new: bool = False) -> Receipt:
-        """Perform an act on an existing case. ``is_new``: it is known not to be in the audit log.
+        """Perform an act on an existing case. Set ``is_new`` if the act is known not to be in the audit log.
 
-        An act that others have followed is answered from the audit log. The latest act is sent even
-        if logged: a lost workflow task may have left it only there, and resending repairs that. If
-        it is logged but the workflow does not answer, EffectsPending is raised.
+        If the act is already logged and later entries follow it, return its logged receipt. If it is the case's
+        latest entry, send it again: after a lost workflow task it may be only in the audit log, and resending
+        repairs that. Raises EffectsPending if the act is logged but the workflow does not answer.
         """
         if sent_act.is_on_list_case:
             await self.wait_for_pending_updates(sent_act)

@@ -94,7 +94,7 @@ class StartOptionsBuilder:
         self._check: asyncio.Task[None] | None = None
 
     async def start_with_options(self, chain: str, case: AnyCase, start: Callable[[StartOptions], Awaitable[T]]) -> T:
-        """Call ``start``, and again if Temporal has lost its search attributes, as when it was emptied."""
+        """Call ``start``; retry if Temporal has lost its search attributes, as after its data was wiped."""
         options = await self.build_options(chain, case)
         try:
             return await start(options)
@@ -117,7 +117,10 @@ class StartOptionsBuilder:
         )
 
     async def recheck_attributes(self, *, are_new: bool) -> None:
-        """Check again which search attributes exist, as a run never gains one later. If ``are_new``, wait for them."""
+        """Check again which search attributes exist; if ``are_new``, wait for them to become available.
+
+        A workflow run that starts without an attribute never gets it later.
+        """
         until = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
         if are_new:
             self._known.clear()

@@ -1,4 +1,4 @@
-"""Takes over the running cases of an earlier release, once, before the first new worker polls.
+"""Migrates the running workflows of an earlier release, once, before the first new worker polls.
 
 Every step can be repeated, so an upgrade that was killed goes on at the next start.
 """
@@ -106,7 +106,7 @@ class RunningCaseUpgrade:
 
 
 def _drop_unfinished_task(events: Sequence[HistoryEvent]) -> Sequence[HistoryEvent]:
-    """Keep the events up to the commands of the last completed workflow task; none if there is no such task."""
+    """Drop the history events from the first unfinished workflow task on; drop all if no task was completed."""
     kinds = [one.event_type for one in events]
     completed = [place for place, kind in enumerate(kinds) if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_COMPLETED]
     if not completed:

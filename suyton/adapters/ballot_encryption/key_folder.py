@@ -1,4 +1,4 @@
-"""Stores each ballot key in a file: in the database, a destroyed key would survive in backups and the WAL."""
+"""Stores each ballot key in a file, because in the database a destroyed key would survive in backups and the WAL."""
 
 import os
 import secrets

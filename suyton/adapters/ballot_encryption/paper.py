@@ -29,7 +29,7 @@ def compute_padded_size(ballot: Ballot) -> int:
 
 
 def serialize_padded_ballot_paper(paper: PublishedBallotPaper, size: int) -> bytes:
-    """Serialize a paper, padded to ``size`` bytes; raise ValueError if it is longer, as it would stand out."""
+    """Serialize a ballot paper, padded to ``size`` bytes; raise ValueError if longer, which would make it traceable."""
     text = _serialize_ballot_paper(paper) + _PADDING_MARK
     if len(text) > size:
         message = f"a paper of {len(text)} bytes does not fit into {size}"

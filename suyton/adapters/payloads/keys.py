@@ -83,7 +83,7 @@ def append_new_key_to_file(file: Path) -> str:
 
 
 def list_unpromoted_key_ids(file: Path) -> list[str]:
-    """List the ids of added keys that have never encrypted; empty if the file does not record which keys were used."""
+    """List the ids of the keys that were added but never promoted; empty if the file does not record used keys."""
     _current, *others = PayloadKeys.read(file).keys
     used = _read_used_key_ids(file)
     return [key_id for key_id in others if key_id not in used] if used else []

@@ -1,4 +1,4 @@
-"""Compare the database's schema with this version's. Alembic is not imported: it is large, and workers ask too."""
+"""Compare the database's schema revision with this version's, without importing Alembic, which is large."""
 
 from functools import cache
 from pathlib import Path
@@ -35,5 +35,5 @@ def is_schema_current(engine: Engine) -> bool:
 
 
 def is_schema_usable(engine: Engine) -> bool:
-    """Return whether this version can serve: migrations only add, so a later version's schema will do."""
+    """Return whether this version can run on the schema. A newer schema works too, since migrations only add."""
     return read_schema_revision(engine) >= get_latest_migration_revision()

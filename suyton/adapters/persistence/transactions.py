@@ -290,7 +290,7 @@ class Transactions:
 
 @dataclass
 class _ReadSnapshot:
-    """A read transaction shared by several queries. Tasks may outlive it: check ``is_over``."""
+    """A read transaction shared by several queries. Async tasks may outlive it, so check ``is_over`` first."""
 
     session: Session
     is_over: bool = False
@@ -356,9 +356,10 @@ def fetch_page(
     *,
     any_of: Sequence[ColumnElement[bool]] = (),
 ) -> Page[ItemT]:
-    """Fetch the page of results after ``cursor``; raise CursorInvalid if it is not one of this list.
+    """Fetch the page of results after ``cursor``; raise CursorInvalid if the cursor belongs to another query.
 
-    ``any_of`` is a filter with OR. Each of its conditions is searched by itself, so that an index gives its order.
+    A row must match one of the ``any_of`` conditions. Each condition is queried separately, so that an index can
+    provide the order.
     """
     if cursor:
         statement = statement.where(_build_after_cursor_filter(order, decode_cursor(cursor, order)))

@@ -83,9 +83,10 @@ class ArchivedRulebooks:
         return replace(rulebook.with_dated_rules_of(newest), chosen_because=nomination.pack_reason)
 
     def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
-        """Return a rulebook of the national rules in force on ``received_on`` and the case's provincial rules.
+        """Return the rulebook with the national rules in force on ``received_on`` and the case's provincial rules.
 
-        The day of the proposal, and any day of the case's pack, give exactly the case's rulebook.
+        If those national rules are the case's own, or those of the day of its proposal, the case keeps its
+        rulebook.
         """
         packs = self.in_force(begun.province_id)
         proposed_on = to_local_date(begun.proposed_at or begun.stage_since)
@@ -98,7 +99,7 @@ class ArchivedRulebooks:
         return self.of(replace(begun, pack_id=pack_id, pack_sha256=sha256, pack_reason=reason))
 
     def _find_edition_with_own_rules(self, case: Nomination, edition_id: str) -> tuple[str, str]:
-        """Return the id and hash of the edition of the same pack that has the case's own rules."""
+        """Return the id and hash of the edition that joins ``edition_id``'s pack with the case's provincial rules."""
         for own in (OwnRules(), *self._archive.list_province_rules(case.province_id)):
             if self._loaded.do_own_rules_match_edition(own, case.pack_id):
                 editions = self._apply_own_rules_cached(own).list_editions()

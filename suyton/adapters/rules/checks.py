@@ -50,7 +50,7 @@ class RuleWeakerThanLaw(DataFileFault):
 
 
 class Unfounded(DataFileFault):
-    """The provision at ``key`` conflicts with its sibling ``needs``, on which it depends."""
+    """The provision at ``key`` conflicts with the provision ``needs``, on which it depends."""
 
     def __init__(self, file: str, key: str, problem: str, allowed: str, needs: str) -> None:
         self.needs = needs
@@ -128,7 +128,10 @@ NAMED_BY_PROVINCE = ("commemorative_medal",)
 
 
 def _check_province_may_decide(pack: Pack, award: AwardName) -> None:
-    """Check that a province renames only its medal, retires only its own awards, and sends none of those upward."""
+    """Check that a province renames only its medal and retires only its own awards.
+
+    Also check that none of its own awards is decided by a higher level.
+    """
     base = f"award.{award.id}"
     for key in ("given_name", "given_name_en"):
         if (found := pack.provisions.get(f"{base}.{key}")) and award.id not in NAMED_BY_PROVINCE:

@@ -88,7 +88,10 @@ def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_d
 
 
 def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
-    """Return whether a deadline is too early to assess the year. Own awards that skip the blocs are exempt."""
+    """Return whether a submission deadline is too early for the year to be assessed.
+
+    A province's own awards that do not begin in a bloc are exempt.
+    """
     if path == LAST_YEAR_UNTIL:
         return not last_day.years_later and (last_day.month, last_day.day) != (12, 31)
     awards = rulebook.only([extract_award_id(path)]).awards
@@ -149,7 +152,7 @@ def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: All
 
 
 def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
-    """Return whether any route and kind of nominee of the award falls under the allowance."""
+    """Return whether the allowance applies to at least one of the award's routes and kinds of nominee."""
     stations = _STATIONS_BY_SCOPE.get(allowance.per)
     kinds = [CommendationKind.MOVEMENT] if allowance.per is AllowanceScope.MOVEMENT else list(CommendationKind)
     subjects = set(award.subjects)
@@ -165,7 +168,7 @@ def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
 
 
 def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iterator[Facts]:
-    """Report a condition on a bloc's scores or on a movement, if it applies to cases that have none."""
+    """Report a condition that tests a bloc's scores or a movement, but applies to cases without a bloc or movement."""
     grounds = [one for one in award.grounds if condition in one.conditions]
     kinds = condition.kinds or [kind for one in grounds for kind in one.kinds] or CommendationKind
     routes = [(kind, route) for kind in kinds for route in award.ways(kind).values()]

@@ -128,7 +128,7 @@ def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
 
 
 def describe_allowance(allowance: Allowance) -> tuple[str, Facts]:
-    """Return an allowance's wording code and its terms, with those that it leaves to their defaults."""
+    """Return an allowance's wording code and its parameters, including those that have their default value."""
     code = "allowance_share" if allowance.share else "allowance"
     return code, {"recipients": "all", "counted_from": allowance.milestone.value} | allowance.format_terms()
 

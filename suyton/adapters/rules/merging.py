@@ -43,7 +43,7 @@ def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]
 
 
 def _map_former_paths(pack: Pack) -> dict[str, str]:
-    """Map the paths that renamed conditions once had to today's."""
+    """Map the former path of each renamed condition to its current path."""
     return {
         f"{path.rpartition('.')[0]}.{name}": path
         for path, found in pack.provisions.items()
@@ -53,7 +53,10 @@ def _map_former_paths(pack: Pack) -> dict[str, str]:
 
 
 def resolve_former_names(pack: Pack, overrides: Provisions) -> Provisions:
-    """Move overrides of renamed conditions to their current paths, keeping former names if they test the same fact."""
+    """Move the overrides of renamed conditions to the conditions' current paths.
+
+    An override inherits the condition's former names only if it tests the same fact as the pack's condition.
+    """
     moved = {old: new for old, new in _map_former_paths(pack).items() if new not in overrides}
     resolved = {moved.get(path, path): found for path, found in overrides.items()}
     for path, found in resolved.items():

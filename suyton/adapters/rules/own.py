@@ -206,7 +206,7 @@ def _list_dossier_paper_kinds(provision: Stated) -> tuple[str, ...]:
 def list_awards_for_rule(
     settable_rule: SettableRule, award_ids: Iterable[str], paths: Collection[str], own_award_ids: Collection[str] = ()
 ) -> tuple[str, ...]:
-    """List the awards that a rule can be set for; a route or prize must already exist in ``paths``."""
+    """List the awards that a rule can be set for. A route or prize can be set only if ``paths`` already has it."""
     if settable_rule.rule in {"given_name", "retired"}:
         allowed = NAMED_BY_PROVINCE if settable_rule.rule == "given_name" else own_award_ids
         return tuple(one for one in award_ids if one in allowed)
@@ -365,7 +365,10 @@ def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
 def apply_allowed_rules(
     pack: Pack, rules: tuple[OwnRule, ...], national_pack: Pack
 ) -> tuple[Pack, Mapping[OwnRule, errors.DomainError]]:
-    """Apply the rules that the pack allows; also return the errors of the rest, as a later law may be stricter."""
+    """Apply the province's rules that the pack allows, and also return an error for each rejected rule.
+
+    A stored rule can be rejected because a later law is stricter.
+    """
     with suppress(DataFileFault, errors.DomainError):
         return apply_own_rules(pack, rules, national_pack), {}
     accepted: list[OwnRule] = []
@@ -382,7 +385,7 @@ def apply_allowed_rules(
 
 
 def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pack) -> dict[str, Provision | None]:
-    """Return the provisions that a rule sets, by path; None removes the companion provision at that path."""
+    """Map the path of each provision that a province's rule sets to its new value, or to None to remove it."""
     known, found = get_settable_rule(own_rule.rule), parse_own_rule(own_rule)
     paths = tuple(_list_paths_set_by_rule(own_rule, found, pack, national_pack))
     if isinstance(found.value, Route):
@@ -417,7 +420,7 @@ def _check_own_allowance_references(provisions: Mapping[str, Provision], pack: P
 
 
 def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
-    """Validate a route for this pack, and keep the dossier of the route it replaces."""
+    """Validate a route for this pack, and give it the required dossier of the route that it replaces."""
     decided_by = find_award_provision(pack, extract_award_id(path), "decided_by")
     before = pack.provisions[path].value
     rule = path.split(".", 2)[2]
@@ -428,7 +431,10 @@ def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: P
 
 
 def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack, national_pack: Pack) -> Iterator[str]:
-    """Yield the paths a rule sets; a rule for all awards overrides each award's, unless the law is stricter."""
+    """Yield the provision paths that a province's rule sets.
+
+    A rule for all awards also overrides each award's own provision, unless the law for that award is stricter.
+    """
     known = get_settable_rule(own_rule.rule)
     own_award_ids = [award.id for award in pack.awards if award.is_own]
     awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions, own_award_ids)

@@ -26,7 +26,10 @@ OWN_AWARD_CONDITIONS = (Measure.FOREIGNER, Measure.NEVER_HELD, Measure.NOT_POSTH
 def add_own_awards(
     pack: Pack, awards: Collection[OwnAward], paper_kinds: Collection[str]
 ) -> tuple[Pack, Mapping[OwnAward, DomainError]]:
-    """Add the valid awards. Also return the errors of the rest, which a later rules file may have caused."""
+    """Add the province's valid awards to the pack, and also return an error for each invalid award.
+
+    A stored award can become invalid through a later rules file.
+    """
     after, added, rejected = pack, [], {}
     for award in awards:
         try:

@@ -299,7 +299,7 @@ RULE_FILE = TableSpec(
 
 
 def check_keys_known(section: Section, table: TableSpec = RULE_FILE) -> None:
-    """Raise DataFileFault for the first unknown key at any depth, with all the keys that are valid in its place."""
+    """Raise DataFileFault for the first unknown key at any depth, listing the keys that its table allows."""
     keys = table.all_keys
     for name in section.list_keys():
         key = keys.get(name) or keys.get(ANY_NAME)

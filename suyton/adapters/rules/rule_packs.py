@@ -39,7 +39,7 @@ class RulePacks:
         national_packs: tuple[Pack, ...],
         rejected_rules: tuple[Mapping[OwnRule | OwnAward, DomainError], ...] = (),
     ) -> None:
-        """Store the packs; ``rejected_rules`` has, for each pack, the province's rules that it does not allow."""
+        """Store the packs. ``rejected_rules`` has, for each pack, the province's rules that the pack rejects."""
         self._packs = packs
         self._state = national_packs
         self._rejected = rejected_rules
@@ -120,7 +120,7 @@ class RulePacks:
         )
 
     def require_no_new_fault(self, previous_packs: "RulePacks", on: date) -> "RulePacks":
-        """Raise for the first rule that is rejected or in conflict here, but was not in ``previous_packs``."""
+        """Raise if a rule is rejected or in conflict in these packs, but was not in ``previous_packs``."""
         rejected_before = previous_packs.list_rejected_rules(on)
         for one, error in self.list_rejected_rules(on).items():
             if one not in rejected_before:
@@ -138,10 +138,10 @@ class RulePacks:
         return until.years_open(on) if isinstance(until, CutOff) else (on.year,)
 
     def select_rulebook_for_year(self, year: int) -> Rulebook:
-        """Return the rulebook in force on 1 January after the emulation year, with the reason.
+        """Return the rulebook in force on 1 January after the emulation year, with the reason for that choice.
 
-        A year's awards are decided after it closes, and the Law's transitional Article 95 protects
-        awards already given without keeping the old rules for cases still open.
+        That day is used because a year's awards are decided after the year ends. The Law's transitional Article 95
+        protects awards already given, but does not keep the old rules for open cases.
 
         Raises RulesMissing if no pack is in force on that day.
         """
@@ -152,8 +152,9 @@ class RulePacks:
     def select_rulebook_for_case(self, kind: CommendationKind, year: int, received_on: date) -> Rulebook:
         """Select the rulebook of a nomination outside a bloc, by its year or date of receipt.
 
-        Yearly merit goes by its year, unless ``policy.rules_by`` in the later of the two packs says
-        otherwise. All other kinds go by the rules in force when the dossier is received.
+        A nomination for yearly merit uses the pack of its award year. All other kinds use the pack in force when
+        the dossier is received. If the two packs differ, ``policy.rules_by`` in the later one can change the choice
+        for yearly merit.
 
         Raises RulesMissing if no pack is in force on that day.
         """

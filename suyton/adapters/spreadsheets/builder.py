@@ -61,7 +61,7 @@ class WorkbookBuilder:
         sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.date_style)
 
     def add_comment(self, text: str, row: int = 0) -> None:
-        """Add a text that stands outside the cells, and is about this row or about the whole sheet."""
+        """Add a comment on this row or, if ``row`` is 0, on the whole worksheet."""
         self._count_against_size_limits(1, text)
         self._sheets[-1].comments.append((row, text.strip()[:MAX_CELL_LENGTH]))
 

@@ -27,7 +27,7 @@ def is_tick(clues: Clues, text: str) -> bool:
 
 
 def convert_tick_to_heading_value(heading: Heading, column_headings: Sequence[str], cell_text: str) -> str:
-    """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
+    """Return the value of a cell in a column of choices; for a tick mark, return the column's heading."""
     if NO_TICK.fullmatch(cell_text):
         return ""
     if not (column_headings and cell_text):
@@ -137,7 +137,7 @@ def _add_unheaded_name_columns(
 def _guess_column_from_cell_values(
     heading: Heading, name: str, fields: Mapping[int, str], header: Header, samples: Mapping[int, Sequence[str]]
 ) -> int:
-    """Return the free column whose cells are most typical of a field, or 0 if none is."""
+    """Return the number of the unassigned column whose cells best fit a field, or 0 if no column fits."""
     is_name_split = sum(field == name for field in fields.values()) > 1
     shares = {}
     for column, cells in samples.items():

@@ -40,7 +40,8 @@ _BEFORE_KIND = r"((phan|muc|nhom|cac|nhung|noi dung|tieu chi|truong hop|duoc|bi|
 def list_announced_kinds(name: str, *, is_part: bool) -> list[str]:
     """List the criterion kinds, such as deduction, that a name like “Các trường hợp bị trừ điểm” states.
 
-    A criterion must begin with the kind or have only that in brackets, since the rest may say how it is scored.
+    Unless ``is_part``, the kind must begin the name or be alone in brackets, since the rest of a criterion's name
+    may describe how it is scored.
     """
     words = fold_for_search(re.sub(r"(?i)^thưởng\b", "điểm thưởng", name))  # without accents, it is also “thường”
     outside = re.sub(r"\(.*?\)", " ", words)

@@ -44,7 +44,7 @@ class DateColumn:
         self.question = self._build_question(heading, (stored or doubtful)[0], answers, guess) if is_open else None
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
-        """Map each date style whose order is ambiguous to whether the author saw its stored day and month swapped."""
+        """Map each date style with an ambiguous order to whether the author saw the stored day and month swapped."""
         styles = {DateStyle.NO_DATE: False}
         if self._order is not DayOrder.MONTH_FIRST:
             styles[DateStyle.MONTH_FIRST] = True
@@ -66,6 +66,7 @@ class DateColumn:
         return cell.date_style in self._is_swapped and has_two_meanings(cell.text.strip())
 
     def _show(self, cell: Cell, text: str) -> str:
+        """Return a date's text as the author saw it, swapping day and month if the cell's style displays them so."""
         return swap_day_and_month(text) if self._is_swapped[cell.date_style] else text
 
     def read(self, cell: Cell, text: str) -> str:

@@ -175,7 +175,7 @@ class _TableReader:
             yield from entries
 
     def _list_carried_fields(self, row: SheetRow) -> set[str]:
-        """List the fields whose value comes from the row above, with those that are derived from them."""
+        """List the fields whose value was copied from the row above, and the fields derived from those."""
         fields = {self._table.columns[column] for column in row.carried}.difference(self._split_fields)
         derived = (name for name, one in self._columns.items() if one.derived_from in fields) if fields else ()
         return fields.union(name for name in derived if name not in self._mapped)
@@ -211,7 +211,7 @@ class _TableReader:
         return "" if is_handled else remark
 
     def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], SpreadsheetEntry]:
-        """Return the texts of a row's visible cells, and an entry without values."""
+        """Return the texts of a row's visible cells, and an entry that has only their locations and errors so far."""
         table, cells, faults = self._table, {}, []
         places = {name: self._locate(number, row) for number, name in reversed(list(table.columns.items()))}
         for number, cell in sorted(row.cells.items()):
@@ -257,7 +257,7 @@ class _TableReader:
         )
 
     def _inherit(self, row: SheetRow, texts: dict[str, str]) -> dict[str, str]:
-        """Fill in values from titles and group rows, except where the field's own column is filled or required."""
+        """Copy values from titles and group rows into ``texts``, unless the field's column is filled or required."""
         for name, text in row.inherited.items():
             if name not in self._mapped or not (texts[name] or self._columns[name].is_needed):
                 texts[name] = text
@@ -266,7 +266,7 @@ class _TableReader:
     def _split_row(
         self, row: SheetRow, cells: Mapping[int, str], texts: Mapping[str, str], empty_entry: SpreadsheetEntry
     ) -> list[RowPart]:
-        """Divide a row into the parts of its entries; return none if it turns out to be skipped."""
+        """Split a row into one part per entry; return an empty list if the row is not to be imported."""
         if self._splitter and (parts := self._splitter.split_row(row, cells)):
             return parts
         is_unused = self._format.is_unused and self._format.is_unused(texts, self._mapped)
@@ -344,7 +344,7 @@ class _EntryBuilder:
         return found.value if isinstance(found, Question) else found
 
     def _apply_cross_field_rules(self, texts: Mapping[str, str]) -> tuple[dict[str, str], set[str]]:
-        """Return the adjusted texts, and the fields that were guessed."""
+        """Apply the format's rules that span several fields; return the adjusted texts and the guessed fields."""
         refined = dict(texts)
         return refined, set(self._format.refine(refined, self._find_code) or ()) if self._format.refine else set()
 
@@ -410,7 +410,7 @@ class _EntryBuilder:
         return self.ask_about_layout(Question.about_layout(NO_NAME, heading, answer, guess=TAKE), entry)
 
     def ask_about_doubts(self, doubts: Iterable[str], entry: SpreadsheetEntry) -> bool:
-        """Ask about each text that puts an entry in doubt; return False if an answer leaves the entry out."""
+        """Ask the user about each text that makes an entry doubtful; return False if an answer excludes the entry."""
         answers = self._mapping.answers.get(REMARK, {})
         texts = dict.fromkeys(" ".join(normalize_typed_text(text).split()) for text in doubts)
         questions = [Question.about_layout(REMARK, text, answers.get(text, "")) for text in texts]
@@ -465,7 +465,10 @@ class _EntryBuilder:
 
 
 def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str, str]]:
-    """For each name, return its honorific (“Ông”, “Bà”) in the cell and the post after it, or after the last name."""
+    """Return (honorific, post) for each name in a cell, such as “Ông” and the text after the name.
+
+    A name without a post of its own gets the post that follows the last name.
+    """
     bare = (re.escape(split_at_first_separator(strip_honorific(name))[0]) for name in names)
     found = [re.search(rf"(?i)\b((?:ông|bà) )?{name}(?!\w)", cell) for name in bare]
     located = [one for one in found if one]
@@ -481,7 +484,7 @@ def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str,
 
 
 def _read_answer(column: Column, text: str, answer: str) -> str:
-    """Return the value that an answer about a text gives, or "" if it is no valid answer."""
+    """Convert the user's answer about a cell's text to the column's value; return "" if the answer is invalid."""
     if answer == IGNORED or answer in column.labels or (column.keeps_other_texts and answer == text):
         return answer
     if column.choices:

@@ -94,7 +94,7 @@ class Header:
 
 @lru_cache(maxsize=4096)
 def normalize_heading_text(text: str) -> str:
-    """Reduce a text to lowercase words, dropping what stands in brackets."""
+    """Reduce a text to lowercase words, dropping any text in brackets."""
     return normalize_phrase(re.sub(r"\(.*?\)", " ", text[:MAX_HEADING_LENGTH]))
 
 
@@ -129,7 +129,7 @@ def find_remembered_fields(texts: Mapping[int, tuple[str, ...]], saved: Mapping[
 
 
 def find_side_by_side_starts(header: Header, name_field: str) -> list[int]:
-    """List the columns at which the headings begin again: the name's heading, and at least one beside it."""
+    """List the columns at which a second table starts, because the name's heading and a neighbour of it repeat."""
     words = {column: normalize_heading_text(" ".join(texts)) for column, texts in header.texts.items()}
     first = min((c for c in header.fields.keys() & words.keys() if header.fields[c] == name_field), default=0)
     starts = []
@@ -257,7 +257,7 @@ class HeaderReader:
 
 
 def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:
-    """Drop “Nam” (male) where it stands beside “Nữ”, since it is then not “Năm” (year) without its accent."""
+    """Drop the heading “Nam” (male) if it is next to “Nữ” (female), so that it is not read as “Năm” (year)."""
     women = {column for column in texts if _matches_normalized_text("nữ", texts[column][-1])}
     men = {
         next((c for c in (column - 1, column + 1) if c in texts and normalize_heading_text(texts[c][-1]) == "nam"), 0)
@@ -280,9 +280,9 @@ def _build_heading_prefix_regex(heading: Heading) -> str:
 
 
 def rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[bool, int, int, int]]:
-    """Yield a rank for each way in which a column's headings fit a field. Lower is better.
+    """Yield a sort key for each of a field's patterns that matches a column's headings. Lower is better.
 
-    The first part of a rank says whether the heading fits only without accents.
+    The key's first item is True if the heading matches only when accents are ignored.
     """
     known = list(map(normalize_heading_text, heading.words))
     patterns = [

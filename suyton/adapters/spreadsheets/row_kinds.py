@@ -47,7 +47,7 @@ def is_total(row: Row) -> bool:
 
 
 def is_title(text: str) -> bool:
-    """Return whether a text below a table begins the next list, as “II. Tập thể” does, and so is no note."""
+    """Return whether a text below a table is the title of the next table, such as “II. Tập thể”, not a footnote."""
     return text.isupper() or bool(_NEXT_TITLE.match(text.strip()))
 
 
@@ -110,7 +110,7 @@ class OpenGroups:
         self._collect_values()
 
     def add_note(self, texts: Sequence[str], *, follows_note: bool) -> None:
-        """Add a row that is neither data nor a known group row. It may yet be a label for the rows below."""
+        """Remember a row that is neither data nor a known group row, since it may label the rows below it."""
         self._note = (*(self._note if follows_note else ()), *texts)[-MAX_NOTE_CELLS:]
         self._collect_values()
 
@@ -161,7 +161,7 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
 
 
 def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
-    """Return the values that titles or labels give, by field id. A later text prevails."""
+    """Return the field values that titles or labels state, by field id. A later text overrides an earlier one."""
     found = ((heading.id, heading.extract_value_from_title(text)) for text in texts for heading in headings)
     return {name: value for name, value in found if value}
 

@@ -276,9 +276,9 @@ def _find_points_in_other_column(table: Table, row: SheetRow) -> tuple[int, str]
 
 
 def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], list[SkippedRow]]:
-    """Join the lines of each merged cell of points into the first, and list those that were joined.
+    """Join the rows that share one merged points cell into the first row; also return the rows that were joined.
 
-    Bulleted lines under a line without a bullet stay apart, as its guidance.
+    Bulleted rows below a row without a bullet are not joined, but kept as its scoring guidance.
     """
     kept: list[_Line] = []
     joined: list[SkippedRow] = []
@@ -323,7 +323,7 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
 def _flatten_line(
     line: _Line, typed: TypedCriterion, children: Sequence[_Line]
 ) -> Iterator[TypedCriterion | SkippedRow]:
-    """Yield a line as one criterion with its guidance, or else the criteria under it."""
+    """Yield a row as one criterion with its scoring guidance, or else yield the criteria nested under the row."""
     # A bonus or a deduction under an ordinary line with points of its own is no share of those.
     shares = [child for child in children if not line.points or child.signed_kind in {"", typed.kind}]
     direct = [child for child, _ in _group_rows_under_top_level(children) if child in shares]
@@ -352,7 +352,7 @@ def _flatten_line(
 
 
 def _may_be_grades(lines: Sequence[_Line]) -> bool:
-    """Return whether lines without a number of their own have falling or rising points, as grades have."""
+    """Return whether the rows may be alternative grades: unnumbered, with strictly rising or falling points."""
     points = [line.points for line in lines]
     is_graded = len(set(points)) == len(points) > 1 and sorted(points) in (points, points[::-1])
     return is_graded and not any(line.typed.code[-1:].isdigit() for line in lines)

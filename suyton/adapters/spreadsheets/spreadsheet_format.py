@@ -69,7 +69,7 @@ class Column:
 
     @cached_property
     def labels(self) -> dict[str, str]:
-        """The first label of each code."""
+        """A mapping from each choice's code to its first label."""
         labels: dict[str, str] = {}
         for label, code in self.choices.items():
             labels.setdefault(code, label)
@@ -138,7 +138,10 @@ class RowSplitter(Protocol):
     """The fields that the parts have. All others are the same for the whole row."""
 
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
-        """Split a row into parts, given its visible cells' texts. If there are none, set why the row is skipped."""
+        """Split a row into one part per entry, given its visible cells' texts.
+
+        If there are no parts, set the reason why the row is skipped.
+        """
 
 
 @dataclass(frozen=True)
@@ -181,7 +184,10 @@ class SpreadsheetFormat:
 
 @dataclass(eq=False)
 class Question:
-    """A text that was guessed or not understood, or a value that is missing. One answer serves all its rows."""
+    """A question to the user about a cell text that was guessed, not understood or missing.
+
+    One answer applies to all rows with that text.
+    """
 
     field: str
     text: str

@@ -115,8 +115,8 @@ def find_tables(
 ) -> list[Table]:
     """Find the tables in all worksheets. ``saved`` maps headings to the field ids chosen in earlier imports.
 
-    By default, the tables that have all required columns, or awards, are selected for import; failing that, those with
-    names; failing that, the longest. Tables side by side are selected together.
+    By default, the tables with all required columns or with awards are selected for import. If there are none, the
+    tables with names are selected, or else the longest table. Side-by-side tables are selected together.
     """
     by_number = {mapping.table: mapping for mapping in mappings}
     tables: list[Table] = []
@@ -175,7 +175,7 @@ class _TableFinder:
         header_cells: Iterator[int],
         groups: OpenGroups,
     ) -> None:
-        """``header_cells`` counts the cells tried as headings, across the file's worksheets."""
+        """Create the finder. ``header_cells`` counts the cells tried as headings in all the file's worksheets."""
         self._header_cells = header_cells
         self._page, self._headings, self._saved = page, headings, saved
         self._name = get_name_heading(headings)
@@ -203,7 +203,7 @@ class _TableFinder:
     def split_side_by_side(
         self, header: Header, numbers: Sequence[int]
     ) -> list[tuple["_TableFinder", Header, list[int]]]:
-        """List a finder, header and row numbers for each part of a table whose headings repeat to the right."""
+        """Split a table whose headings repeat to the right; return a finder, header and row numbers for each part."""
         starts = find_side_by_side_starts(header, self._name.id)
         if not 0 < len(starts) < MAX_TABLES_SIDE_BY_SIDE:
             return []
@@ -221,7 +221,7 @@ class _TableFinder:
         return [part for part in parts if part[2]]
 
     def _crop_page(self, header: Header, numbers: Sequence[int], columns: range) -> WorksheetPage:
-        """Keep these rows and columns. A title or group row with nothing in the columns applies to them too."""
+        """Return the worksheet cut to these rows and columns, keeping titles and group rows outside the columns."""
         rows = {}
         for number in numbers:
             row = self._page.rows[number]
@@ -262,7 +262,7 @@ class _TableFinder:
         return Header(0, 0, {}, {}) if is_data or self._is_group_title_not_header(wide) else wide
 
     def _is_group_title_not_header(self, header: Header) -> bool:
-        """Return whether a row that reads like a heading gives a value instead: “Cụm số 1: gồm 3 đơn vị”."""
+        """Return whether a row that looks like a header is a group title, such as “Cụm số 1: gồm 3 đơn vị”."""
         text, *others = (cell.text for cell in self._page.rows[header.first_row].values())
         is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
         return not (others or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
@@ -375,7 +375,10 @@ class _TableFinder:
             yield SheetRow(number, cells, reason, self._groups.values, labels=self._groups.labels)
 
     def _list_merged_values(self, columns: Mapping[int, str]) -> dict[int, Row]:
-        """Map row numbers to copies of cells merged across a repeated field's columns (one award, 3 years)."""
+        """Copy each cell that is merged across a repeated field's columns into those columns; return them by row.
+
+        An example is one award that is merged across the columns of three years.
+        """
         repeated = {one.id for one in self._headings if one.clues.split or one.clues.repeats}
         rows: dict[int, Row] = {}
         for top, left, bottom, right in self._page.merged:
@@ -412,9 +415,10 @@ def _fill_dittos_from_above(row: Row, above: Row) -> Row:
 
 
 def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
-    """Fill a column's empty cells from above, up to the next group row.
+    """Fill a column's empty cells from the cell above, within each group of rows.
 
-    An author who repeats or merges a value for each of its rows means an empty cell to be empty.
+    Do nothing if a value already repeats within a group, since the author then left the empty cells empty on
+    purpose.
     """
     parts = groupby((row for row in rows if row.reason in {"part", *_ENTRY_REASONS}), lambda row: row.reason == "part")
     sections = [list(section) for is_group_row, section in parts if not is_group_row]

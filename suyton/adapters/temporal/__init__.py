@@ -1,3 +1,3 @@
-"""The client's side of Temporal: connecting, and finding out which workers poll."""
+"""Connects to Temporal as a client, and finds the workers that poll it."""
 
 TASK_QUEUE = "suyton"

@@ -100,7 +100,7 @@ TEMPORAL_UNAVAILABLE_ERRORS = (RPCError, RuntimeError, TimeoutError)
 
 
 def is_credential_rejected(error: Exception) -> bool:
-    """Return whether Temporal refused the API key, or one side the other's certificate."""
+    """Return whether the error means that Temporal refused the API key, or that a TLS certificate was rejected."""
     if isinstance(error, RPCError):
         return error.status in {RPCStatusCode.UNAUTHENTICATED, RPCStatusCode.PERMISSION_DENIED}
     # A failed connection has only its message.
@@ -120,7 +120,7 @@ class Poller:
 
 
 async def list_pollers(client: Client, task_queue: str, within: timedelta) -> list[Poller]:
-    """List who polls a task queue. A killed worker stays listed for `WORKER_POLLS_WITHIN`."""
+    """List the workers that poll a task queue. A killed worker stays listed for `WORKER_POLLS_WITHIN`."""
     request = DescribeTaskQueueRequest(namespace=client.namespace, task_queue=TaskQueue(name=task_queue))
     # The RPC timeout excludes connecting, which takes 30 s if the server does not respond.
     async with asyncio.timeout(within.total_seconds()):
@@ -141,7 +141,7 @@ async def list_temporal_workers(client: Client, *, within: timedelta = RPC_LIMIT
 
 
 def _get_build_id(poller: PollerInfo) -> str:
-    """Return a worker's build id; empty if unversioned, like an unset current version."""
+    """Return a worker's build id, or "" if it is unversioned, which matches a deployment without a current version."""
     options = poller.deployment_options
     is_versioned = options.worker_versioning_mode == WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
     return options.build_id if is_versioned else ""

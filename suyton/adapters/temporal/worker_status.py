@@ -58,7 +58,7 @@ class WorkerStatus:
 
 
 def list_key_ids(client: Client) -> tuple[str, ...]:
-    """List the ids of the client's payload keys, first the one that encrypts."""
+    """List the ids of the client's payload keys, starting with the key that encrypts."""
     codec = client.data_converter.payload_codec
     if isinstance(codec, RulesByHashCodec):
         codec = codec.next_codec
@@ -99,7 +99,7 @@ async def announce_waiting_for_migration(client: Client) -> None:
 async def sample_keys_in_use(client: Client, started_before: datetime, *, within: timedelta = RPC_LIMIT) -> set[str]:
     """Return the ids of the keys that encrypt the newest open workflows; incomplete if Temporal does not answer.
 
-    This reveals a wrong key file even if all processes share it.
+    Comparing them with the key file reveals a wrong file even if all processes use that same file.
     """
     service, found = client.workflow_service, set[str]()
     query = f'ExecutionStatus = "Running" AND StartTime < "{started_before.isoformat()}"'

@@ -120,7 +120,7 @@ def report_round_result(player: StoryPlayer, script: RoundScript) -> None:
 
 
 def build_scripted_voter_choices(script: RoundScript, voter_index: int) -> dict[str, str]:
-    """Build one voter's choices; a candidate's yes votes come from itself and the voters listed after it."""
+    """Build one voter's choices. A candidate gets its yes votes from itself and the voters listed after it."""
     voters = len(script.candidates)
     return {
         build_nomination_id(script, candidate): "yes" if (voter_index - index) % voters < candidate.votes else "no"

@@ -48,7 +48,7 @@ def adopt_score_table(player: StoryPlayer, script: RoundScript, table: Json) -> 
 
 
 def revise_last_years_score_table(player: StoryPlayer, script: RoundScript) -> Json:
-    """Return last year's table, with the last criterion advised for dropping replaced by one on exemplars."""
+    """Return last year's score table, replacing the last criterion suggested for removal by one about exemplars."""
     weighed = player.fetch_json(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
     dropped = [one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"][-1:]
     new = {"name": "Áp dụng, nhân rộng điển hình tiên tiến"}

@@ -53,7 +53,7 @@ class AwardBallotRule:
 
 @dataclass(frozen=True)
 class Voter:
-    """A name on the roll: a member unit in a bloc, an account on the council."""
+    """An entry on the voter list: a member unit in a bloc, or an account on the council."""
 
     id: str
     name: str
@@ -68,8 +68,9 @@ def is_voter_recused(candidate: Candidate, rule: BallotRule, voter: Voter) -> bo
 class Ballot:
     """A vote by the members of a bloc or council on a list of nominations.
 
-    ``owner`` is the workflow's subject (``round:...`` or ``sitting:...``). ``electorate`` is N:
-    it may exceed the roll, when absent council members answer in writing instead.
+    ``owner`` is the chain of the round or sitting (``round:...`` or ``sitting:...``). ``electorate`` is the number
+    of all voting members. It exceeds the length of the voter list if absent council members answer in writing
+    instead.
     """
 
     id: str
@@ -96,7 +97,7 @@ class Ballot:
         return sum(is_voter_recused(candidate, self.rule(candidate.award_id), voter) for voter in self.roll)
 
     def base(self, candidate: Candidate) -> int:
-        """Count the voters that the threshold is a share of, without the recused if the rule drops them."""
+        """Count the voters of which the threshold is a share, excluding recused voters if the rule says so."""
         dropped = self.rule(candidate.award_id).recusal is Recusal.DROPS
         return self.electorate - (self.recused(candidate) if dropped else 0)
 
@@ -123,7 +124,7 @@ class BallotStage(StrEnum):
 
 @dataclass(frozen=True)
 class Turnout:
-    """How many papers were cast, and who has yet to vote. Never anyone's choices."""
+    """How many ballot papers were cast, and who has yet to vote. It never contains anyone's choices."""
 
     ballot_id: str
     cast: int
@@ -145,10 +146,10 @@ class BallotReceipt:
 
 
 def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
-    """Return the voter on the roll for whom ``actor`` may cast a paper.
+    """Return the voter on the voter list for whom ``actor`` may cast a ballot paper.
 
-    In a bloc the unit votes, through any of its officers. On the council the member votes, and must
-    still hold the appointment.
+    In a bloc the unit votes, through any of its officers. On the council the member votes, and must still have the
+    appointment.
 
     Raises:
         NotOnRoll: the actor acts for nobody on the roll.
@@ -164,9 +165,10 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
 
 
 def list_absorbed_voters(has_voted: Mapping[str, bool], successors: Mapping[str, str]) -> set[str]:
-    """List the units on a roll that lose their vote, since units that have merged share a single vote.
+    """List the units on a voter list that lose their vote, since units that have merged share a single vote.
 
-    That is the vote that is cast already, or else the successor's own. ``successors`` is by merged unit.
+    A unit that has already voted keeps the shared vote; otherwise the successor does. ``successors`` maps each
+    merged unit to its successor.
     """
     keepers: dict[str, str] = {}
     for unit_id in sorted(has_voted, key=lambda one: (not has_voted[one], one in successors)):
@@ -231,7 +233,7 @@ class Tally:
 
     @property
     def counted_lines(self) -> tuple[TallyLine, ...]:
-        """The lines, or none where the papers were destroyed unopened for lack of a quorum."""
+        """The candidates' tally lines; empty if the ballot papers were destroyed unopened for lack of a quorum."""
         is_opened = self.quorum_met or any(one.yes + one.no + one.abstain for one in self.lines)
         return self.lines if is_opened else ()
 
@@ -249,10 +251,10 @@ ChoicesByCandidate = Mapping[str, Sequence[Choice]]
 
 
 def tally_ballot(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
-    """Count all papers (and written opinions) of one ballot.
+    """Count all ballot papers and written opinions of one ballot.
 
-    The award's tie rule settles a tie for the last place under a quota: by ``ranking``, by the
-    chair, or not at all. If the ranking is tied too, none of those tied is carried.
+    The award's tie rule says how a tie for the last place under a quota is settled: by ``ranking``, by the chair,
+    or not at all. If the ranking is tied too, none of the tied candidates wins.
     """
     return tally_grouped_choices(ballot, len(papers), group_choices_by_candidate(ballot, papers), ranking)
 
@@ -280,9 +282,10 @@ def tally_grouped_choices(
 
 
 def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
-    """Return a tally with only the turnout and the quorum, before any paper is decrypted.
+    """Return a tally with only the turnout and the quorum, before any ballot paper is decrypted.
 
-    ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave a written opinion.
+    ``voters`` are those who cast a ballot paper, and ``authors`` are the accounts of the members for whom a written
+    opinion was given.
 
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
@@ -312,7 +315,10 @@ def get_unsettled_tie_result(rule: BallotRule) -> LineResult:
 
 
 def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
-    """Count the papers, or a council's whole roll unless ``quorum_by_votes`` (Decree 98/2023 Art. 30.7)."""
+    """Count the ballot papers or, unless ``quorum_by_votes``, all on a council's voter list.
+
+    Source: Decree 98/2023 Art. 30.7.
+    """
     if ballot.voter_role is Role.COUNCIL_MEMBER and not ballot.quorum_by_votes:
         return max(len(ballot.roll), paper_count)
     return paper_count

@@ -1,4 +1,4 @@
-"""What a round or sitting knows about its ballot box, and what it gives the box to count."""
+"""The progress of a vote as its round or sitting sees it, and the input for counting the ballot box."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
@@ -19,7 +19,7 @@ class BoxStatus:
 
 @dataclass(frozen=True)
 class OwnerState:
-    """The revision and departed voters of a round or sitting, as its workflow saw them when it used the ballot box."""
+    """The revision of a round or sitting, and the voters who had left it, when its workflow called the ballot box."""
 
     chain: str
     revision: int

@@ -111,7 +111,11 @@ class PaperCount:
         return Role.BLOC_LEADER if Role.BLOC_LEADER in scopes else Role.COUNCIL_SECRETARY
 
     def list_checkers(self, scopes: Scopes) -> tuple[Role, ...]:
-        """List the roles with a task to confirm the count: the usual one, or all if its holder may have entered it."""
+        """List the roles that get a task to confirm the count.
+
+        This is the role from `choose_checker`, or every role that can confirm if a holder of that role may have
+        entered the count.
+        """
         if not self.entered_by_checker:
             return (self.choose_checker(scopes),)
         others = (Role.BLOC_LEADER, Role.BLOC_DEPUTY) if Role.BLOC_LEADER in scopes else (Role.COUNCIL_SECRETARY,)
@@ -158,7 +162,7 @@ def get_pending_count(counts: PaperCounts, ballot_id: str) -> PaperCount:
 
 
 def choose_minutes_scan(counts: PaperCounts, scan: DocumentReference | None) -> DocumentReference:
-    """Return the new scan, or that of the pending count which is being corrected."""
+    """Return the new scan of the minutes, or else the pending count's scan; raise PaperNotAttached if neither."""
     if scan is not None:
         return scan
     if pending := find_pending_count(counts):
@@ -196,7 +200,7 @@ def list_confirmation_tasks(counts: PaperCounts, chain: str, scopes: Scopes, tit
 def tally_paper_count(
     ballot: Ballot, count: PaperCount, ranking: Ranking = (), withdrawn_ids: Collection[str] = ()
 ) -> Tally:
-    """Tally the entered votes as if they had come out of the ballot's box."""
+    """Tally the votes entered from the minutes by the same rules as an online vote."""
     choices = {
         one.nomination_id: [Choice.YES] * one.yes + [Choice.NO] * one.no + [Choice.ABSTAIN] * one.abstain
         for one in count.votes
@@ -214,9 +218,9 @@ def check_only_candidates_listed(ballot: Ballot, count: PaperCount) -> None:
 
 
 def check_paper_count(ballot: Ballot, count: PaperCount, *, is_item_by_item: bool = False) -> None:
-    """Raise unless the entered figures could result from valid ballot papers of this roll, and reach the quorum.
+    """Raise unless the entered figures reach the quorum and could result from these voters' valid ballot papers.
 
-    Where members vote item by item, the turnout may differ between items, and each needs the quorum.
+    Where members vote item by item, the turnout may differ between items, and each item needs the quorum.
     """
     if not ballot.slate:
         raise errors.NoCandidates()

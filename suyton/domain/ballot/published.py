@@ -110,7 +110,7 @@ def recount_published_votes(published: PublishedCount) -> Tally:
 
 @dataclass(frozen=True)
 class LineSum:
-    """The arithmetic for one candidate: ``needed`` is the fewest votes that reach ``share`` of ``base``."""
+    """The threshold calculation for one candidate: ``needed`` is the fewest votes that reach ``share`` of ``base``."""
 
     nomination_id: str
     unit_name: str
@@ -127,7 +127,7 @@ class LineSum:
 
 @dataclass(frozen=True)
 class QuotaSum:
-    """For an award over its quota, how many candidates had enough votes and how many got a place."""
+    """For an award whose quota was exceeded, how many candidates reached the threshold and how many won."""
 
     award_id: str
     quota: int
@@ -137,7 +137,7 @@ class QuotaSum:
 
 @dataclass(frozen=True)
 class Arithmetic:
-    """The arithmetic behind one count."""
+    """The threshold and quota calculations that explain one ballot count."""
 
     quorum_share: str
     """The strictest quorum among the awards on the slate; empty if no candidate is left."""
@@ -306,7 +306,7 @@ def _list_paper_recusals(ballot: Ballot, paper: PublishedBallotPaper) -> frozens
 
 
 def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
-    """Return whether papers are split by candidate exactly when secrecy requires it."""
+    """Return whether votes are published per candidate, not as whole papers, exactly when secrecy requires it."""
     ballot = published.ballot
     reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
     if not published.lines:

@@ -29,7 +29,7 @@ Appointments = Mapping[str, Collection[Appointment]]
 
 
 def verify_second_persons(entries: Iterable[Entry]) -> Iterator[Violation]:
-    """Check, on entries in log order, that nobody did both steps of a two-person rule by means of a substitute."""
+    """Check that nobody did both steps of a two-person rule through a substitute. Entries must be in log order."""
     latest: dict[tuple[str, str], Author] = {}
     for entry in entries:
         latest[entry.chain, entry.tag] = second = entry.author
@@ -80,7 +80,7 @@ class ParentAct:
 
     @property
     def parent_id(self) -> str:
-        """The id of the parent unit through which the author had the role, or else of the author's own first unit."""
+        """The id of the parent unit through which the author had the role, or else of the author's first own unit."""
         held = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
         return held.inherited_from if held else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
 
@@ -98,7 +98,10 @@ class UnitTimeline:
             self._units[one.unit_id] = replace(unit, ending=None) if one.tag == MERGED else replace(unit, parent_id="")
 
     def advance_to(self, entry_id: int) -> UnitHistories:
-        """Return the units just before this entry; the result is valid until the next call, with a later entry."""
+        """Return the units as they were just before this audit entry.
+
+        Call it with entries in log order. The result is valid only until the next call.
+        """
         while self._pending and self._pending[-1].id < entry_id:
             change = self._pending.pop()
             self._units[change.unit_id] = self.build_changed_unit(change)

@@ -125,10 +125,10 @@ def verify_prize_base_wage(
 def verify_prize_deductions(
     decision: Decision, title_decisions: Collection[Decision], nominees: Mapping[str, Hashable]
 ) -> Iterator[Violation]:
-    """Check that a prize's deduction is at most what the subject's other titles of that year paid that day.
+    """Check that no prize's deduction exceeds what the nominee's other titles of that year paid on that day.
 
-    An earlier grant of the same nomination was cancelled, and does not count. ``nominees`` has the person and year of
-    each nomination.
+    An earlier grant of the same nomination does not count, since it was cancelled. ``nominees`` maps each
+    nomination id to its person and year.
     """
     paid: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for title in title_decisions:

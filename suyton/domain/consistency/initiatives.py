@@ -1,4 +1,4 @@
-"""Check the cases that version 1.2.0 passed on initiatives without reserving them."""
+"""Check the cases that passed appraisal in version 1.2.0 on the strength of initiatives that were not reserved."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -16,7 +16,7 @@ from suyton.domain.rules.rulebook import Rulebook
 def verify_initiatives_suffice(
     record: SubjectRecord, passed: Iterable[tuple[Nomination, str, Rulebook]]
 ) -> Iterator[Violation]:
-    """Allocate a person's initiatives to their passed cases in order, and report each case left with too few."""
+    """Allocate a person's initiatives, in order, to their cases that passed appraisal; report each with too few."""
     for case, ground_id, rulebook in passed:
         facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
         free = choose_initiatives(facts, ground_id)

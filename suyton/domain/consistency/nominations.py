@@ -76,7 +76,7 @@ def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Co
 
 
 def _can_task_be_done(case: Nomination, task: Task) -> bool:
-    """Return whether the task's role, or the workflow through another case, can do its act at this stage."""
+    """Return whether the task's act is possible at this stage, for its role or through a round, sitting or decision."""
     return case.destroyed_at is None and any(
         row.act == task.act and case.stage in row.at and {task.role, Role.PROCESS} & {*row.roles}
         for row in PROCEDURE.transitions
@@ -98,7 +98,10 @@ def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -
 
 
 def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
-    """Check that a decision predates neither the achievement nor, if entered by hand, the case's year."""
+    """Check that a case's decision is not dated before the achievement began.
+
+    A decision whose date was entered by hand must also not be dated before the case's year.
+    """
     day = find_decision_date(case)
     is_typed = case.stage is not NominationStage.FORWARDED and (case.is_decided_above or not case.decision_id)
     if day is None or not (is_typed or case.stage is NominationStage.AWARDED):
@@ -149,7 +152,11 @@ def verify_movement_identified(case: Nomination, movements: Collection[Movement]
 
 
 def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
-    """Check that a day of receipt entered in 1.1.0 kept the province's rules, and that the deadline counts from it."""
+    """Check a dossier whose day of receipt was entered in version 1.1.0.
+
+    Entering that day must not have changed the case's provincial rules, and the appraisal deadline must count from
+    that day.
+    """
     entry = receipt.find_last_receipt_entry(entries)
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return

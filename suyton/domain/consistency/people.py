@@ -36,7 +36,7 @@ _DOUBTS = {
 def verify_awarded_once(
     case: Nomination, repeats: Iterable[Repeat], awarded_at: Mapping[str, datetime]
 ) -> Iterator[Violation]:
-    """Check that an awarded case repeats no award of its nominee. Of two cases, the later one is reported."""
+    """Check that an awarded case does not duplicate another award of its nominee; of two cases, report the later."""
     reported = set()
     for repeat in repeats:
         other_id = repeat.nomination_id
@@ -71,7 +71,10 @@ def build_renaming_without_warning_violation(case: Nomination) -> Violation:
 
 
 def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping[str, Hashable]) -> Iterator[Violation]:
-    """Check that one day's ``titles``, oldest first, pay only the highest prize per (person, year) in ``nominees``."""
+    """Check that a person gets only the highest prize among their titles of one day for the same award year.
+
+    ``titles`` are that day's decisions, oldest first. ``nominees`` maps each nomination id to its person and year.
+    """
     earlier: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for decision in titles:
         for one in decision.standing:

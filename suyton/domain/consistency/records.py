@@ -22,9 +22,9 @@ from suyton.domain.units.organisation import UnitHistories
 
 
 def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
-    """Derive the honour that the subject's record should have for this case.
+    """Derive the honour that the nominee's record should have for this case.
 
-    ``was_cancelled`` means that a decision, not an undo, took the case out of the stage ``awarded``.
+    ``was_cancelled`` is True if the award was ended by a cancellation decision rather than by an undo.
     """
     if fact is None or not isinstance(fact.content, Honour):
         if case.stage is not NominationStage.AWARDED:
@@ -61,8 +61,9 @@ def _describe_honour_fact(fact: RecordedFact | None) -> str:
 def derive_expected_subject_name(
     subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
 ) -> str:
-    """Return the name that a record should have: that of its last correction, else one that its cases have.
-    ``decisions`` are the cases' grants and the decisions that change them.
+    """Return the name that a record should have: the last corrected name, or else a name from its nominations.
+
+    ``decisions`` are the decisions that granted the nominations, and their corrections and cancellations.
     """
     ids = {case.id for case in cases}
     issued = (one for one in decisions if one.stage is DecisionStage.ISSUED)
@@ -86,9 +87,10 @@ def derive_expected_subject_name(
 
 
 def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
-    """Return whether the case may have renamed its subject's record after ``since``.
+    """Return whether the nomination may have renamed its nominee's record after ``since``.
 
-    Proposing it again does so. So does correcting a grant that the case no longer cites after an upheld complaint.
+    This is possible if the nomination was proposed after that time. It is also possible after an upheld complaint,
+    because a decision that the nomination no longer refers to may have been corrected.
     """
     is_later = case.proposed_at is not None and case.proposed_at > since
     return is_later or any(complaint.upheld for complaint in case.complaints)

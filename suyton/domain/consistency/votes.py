@@ -16,7 +16,7 @@ _CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 
 
 def verify_votes_within_electorate(chain: str, tally: Tally | None, members: int) -> Iterator[Violation]:
-    """Check that no candidate has more votes than ``members``, or than its own ballot's electorate if larger."""
+    """Check that no candidate has more votes than ``members``, or than the ballot's voting members if more."""
     for line in tally.lines if tally else ():
         votes, electorate = line.yes + line.no + line.abstain, max(members, tally.get_electorate(line) if tally else 0)
         if votes > electorate:
@@ -41,9 +41,10 @@ def verify_paper_counts_confirmed(chain: str, tally: Tally | None, counts: Paper
 
 
 def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Iterator[Violation]:
-    """Check that nobody voted on one item both by ballot paper and in writing.
+    """Check that nobody voted on one item both by ballot paper and by written opinion.
 
-    That can change a result although the count stays below the electorate. ``voters`` is keyed by ballot id.
+    A double vote can change a result even if the total does not exceed the number of voting members. ``voters`` is
+    keyed by ballot id.
     """
     seats = {one.account_id: one.member_id for one in sitting.standing_in}
     opinions = sitting.first_opinions if sitting.second else sitting.opinions

@@ -50,9 +50,9 @@ def revert_entry_to_draft(issued: Decision, reason: str, at: datetime, rulebook:
 
 
 def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]) -> None:
-    """Check that nothing depends on the paper entry yet.
+    """Check that a decision entered from paper can be annulled, because no later act depends on it.
 
-    ``changes`` are the corrections and cancellations of the grant that ``issued`` is or changes.
+    ``changes`` are the corrections and cancellations of ``issued`` or, if ``issued`` is itself one, of its grant.
 
     Raises:
         ChangedSinceEntry: a later decision, or a draft of one, concerns one of its recipients.

@@ -119,10 +119,10 @@ class Assign(BaseRequest):
 
 
 class RevokeAssignment(BaseRequest):
-    """The Chairman revokes an authority, or his office ends one that it entered.
+    """The Chairman revokes a signing authority, or his office ends one that it entered from paper.
 
-    Earlier signatures stay valid. The Chairman's revocation also ends the person's overlapping
-    authorities, unless it is `from_start`.
+    Earlier signatures stay valid. The Chairman's revocation also ends the signer's overlapping authorities, unless
+    `from_start` is set.
     """
 
     reason: Reason
@@ -172,8 +172,8 @@ def record_paper_assignment(
 ) -> Step[Assignment]:
     """Record an assignment that the Chairman signed on paper, even one that has ended.
 
-    ``signer`` is the person whom it names, and ``revocations`` are those of that person's
-    authority.
+    ``signer`` is the person who is authorised, and ``revocations`` are that person's assignments that the Chairman
+    has revoked.
 
     Raises:
         NotAuthorised: the actor is neither of the standing body nor the records clerk.
@@ -212,10 +212,11 @@ def record_paper_assignment(
 
 
 def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
-    """Return whether an entered assignment would outlast a revoked one without a paper newer than the revocation.
+    """Return whether an assignment entered from paper would undo the Chairman's revocation.
 
-    A paper has a date but no time, so one of the same day does not count as newer. Neither does the
-    scan of the revoked paper under another date.
+    It would if it lasts longer than the revoked assignment and its paper is not newer than the revocation. A paper
+    dated on the day of the revocation does not count as newer, nor does the revoked paper's scan entered with
+    another date.
     """
     revoked = revocation.assignment
     if entered.valid_to and revoked.valid_to and entered.valid_to <= revoked.valid_to:
@@ -234,10 +235,10 @@ def is_office_ending_paper_authority(assignment: Assignment, act: Act) -> bool:
 def revoke_assignment(
     assignment: Assignment, act: Act, standing_body_id: str = "", *, from_start: bool = False
 ) -> Step[Assignment]:
-    """End an assignment now. The Chairman may end any, his office only one entered from paper.
+    """End an assignment now. The Chairman may end any, his office only one that it entered from paper.
 
-    ``from_start`` voids an entry from paper for its whole period, even a past one, so that no
-    decision can be dated into it.
+    ``from_start`` voids an assignment entered from paper for its whole period, even a past one, so that no decision
+    can be dated within that period.
 
     Raises:
         NotAuthorised: the actor may not end it.
@@ -259,9 +260,9 @@ def revoke_assignment(
 def revoke_overlapping_assignments(
     revoked: Assignment, others: Iterable[Assignment], act: Act
 ) -> list[Step[Assignment]]:
-    """Revoke the signer's other assignments that would cover the rest of the revoked period.
+    """Revoke the signer's other assignments that overlap the remaining period of the revoked assignment.
 
-    An assignment in force now is kept if the revoked one had not begun.
+    An assignment that is in force now is kept if the revoked one had not begun yet.
     """
     start, end = max(revoked.valid_from, act.at), revoked.valid_to
     return [

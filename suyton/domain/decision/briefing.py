@@ -137,7 +137,7 @@ def list_unusual_facts(
     is_prize_reduced: bool = False,
     others: Iterable[UnusualFact] = (),
 ) -> tuple[UnusualFact, ...]:
-    """List what departed from the usual course of a case, gravest first. ``entries`` are in their order."""
+    """List a case's irregularities, most serious first. ``entries`` are its audit entries in log order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
     found += [
         UnusualFact(UnusualKind.DIFFERING_OPINION, one.name, one.text)

@@ -32,7 +32,10 @@ def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Dec
 
 
 def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
-    """Update a correction or cancellation with its grant's names and prizes, after applying the other ``changes``."""
+    """Update a correction or cancellation with its grant's current names and prizes.
+
+    The grant's other corrections and cancellations in ``changes`` are applied first.
+    """
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
 
@@ -72,7 +75,7 @@ def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
 def check_correction_has_effect(
     change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
 ) -> None:
-    """Raise NameUnchanged if a correction changes no recipient or, with ``for_every_recipient``, not all of them."""
+    """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
     unchanged = [
@@ -107,7 +110,8 @@ def check_awards_changeable(change: Decision, changes: Iterable[Decision], nomin
 def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[Decision]) -> None:
     """Raise ActedOnSince if an undo would restore an outdated decision number or date.
 
-    A reopened nomination does not follow corrections to the entries of its former decisions.
+    This can happen because a reopened nomination is not updated when the number or date of its former decision is
+    corrected.
     """
     recovery, decided_at = restored.recovery, restored.decided_at
     cited = restored.decision_number, decided_at and to_local_date(decided_at)

@@ -21,9 +21,10 @@ class Namesake:
 
 
 def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Recipient] = ()) -> dict[str, int]:
-    """Map each namesake's nomination id to their position, from 1, among the printed recipients of their kind.
+    """Map the nomination id of each recipient who shares a name to their position on the printed decision.
 
-    ``renamed`` are the same recipients after corrections, which can also make two names alike.
+    Positions count from 1 among recipients of the same kind. ``renamed`` are the same recipients after corrections,
+    since a correction can also make two names equal.
     """
     bearers: dict[str, set[str]] = defaultdict(set)
     for one in (*printed, *renamed):

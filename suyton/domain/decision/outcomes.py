@@ -47,7 +47,8 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
 def build_release_act(decision: Decision, key: str) -> ListAct:
     """Build the act that releases a nomination from the draft, after the nomination asked to be struck out.
 
-    The withdrawal or hold that asked for it normally takes its place. It applies only if that act was lost.
+    This is a fallback. Normally the withdrawal or hold that caused the request releases the nomination, and this
+    act applies only if that one was lost.
     """
     return ListAct(NominationAct.SEND_BACK, decision.chain, key, LEFT_DRAFT, outcome=Outcome.LEFT_DRAFT.value)
 
@@ -80,7 +81,7 @@ def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
-    """Yield the acts that undo the last annulled entry, unless the decision is issued again."""
+    """Yield the acts that undo the last annulled paper entry on its nominations; none if the decision was reissued."""
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
     entry = decision.annulled_entries[-1]
@@ -91,7 +92,7 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
-    """Return those of name, unit and post that are being corrected, with their values from ``printed``."""
+    """Return the ``printed`` values of the fields (name, unit, post) that the correction changes."""
     candidates = (
         ("name", correction.corrected_name, printed.honoured_name),
         ("unit", correction.corrected.unit, printed.unit_name),

@@ -86,11 +86,9 @@ def extract_print_content(draft: Decision) -> PrintContent:
 
 
 def find_print(prints: Sequence[Print], version: int) -> Print | None:
-    """Return the print with this version, or for version 0 the last one, if there is any.
+    """Return the print with this version, or raise PrintUnknown. For version 0, return the last print, or None.
 
-    A copy without a version counts as the last print only if no sheet was printed for signing.
-
-    Raises PrintUnknown.
+    For version 0, prints that show their version are preferred; other copies count only if there is no such print.
     """
     if not version:
         candidates = [one for one in prints if one.shows_version] or prints
@@ -140,7 +138,7 @@ def list_changes_since_print(printed: PrintContent, current: PrintContent) -> It
 
 
 def with_undeducted_prizes_as_printed(entered: Decision, printed: Print) -> Decision:
-    """Undo the deduction for other titles of the same day from each prize that the signed sheet states in full."""
+    """Restore a recipient's full prize if the signed sheet shows it without the deduction for same-day titles."""
     on_sheet = {one.nomination_id: one.prize_vnd for one in printed.content.names}
     in_full = (deduct_prize_already_paid(one, 0) for one in entered.recipients)
     pairs = zip(in_full, entered.recipients, strict=True)
@@ -185,9 +183,9 @@ def check_submission_before_answers(submission: Decision, nominations: Iterable[
 
 
 def check_authority_at_print(assignment: Assignment, printed: Print, entered: Decision) -> None:
-    """Raise AuthorityEndedBeforePrint if the signer's authority ended before the sheet existed.
+    """Raise AuthorityEndedBeforePrint if a sheet dated on its day of printing was printed after the authority ended.
 
-    A sheet bears only a day, and an authority may have been revoked earlier on that day.
+    The sheet shows only a date, and the signer's authority may have been revoked earlier on that day.
     """
     ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
     if ended and entered.dated_on == to_local_date(printed.printed_at):
@@ -216,8 +214,8 @@ def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> i
 def choose_print_version(entered_version: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
     """Return the version of the print with which a signed sheet is compared; None means the last print.
 
-    A sheet that shows no version may be any copy of the draft, so it is compared with the first.
-    Raises ScanOfOtherPrint if the clerk names one version and the scan shows another.
+    A sheet that shows no version may be any copy of the draft, so it is compared with the first print. Raises
+    ScanOfOtherPrint if the clerk names one version and the scan shows another.
     """
     if on_scan and entered_version and on_scan != entered_version:
         raise errors.ScanOfOtherPrint(on_scan=on_scan, version=entered_version)
@@ -229,7 +227,10 @@ _DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")
 
 
 def check_scan_is_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
-    """Raise ScanIsDraft for a file with a draft's text and no image; unlike a hash, this finds re-saved ones."""
+    """Raise ScanIsDraft if the uploaded scan has a draft's text and no image.
+
+    Comparing text instead of hashes also detects a draft that was saved again.
+    """
     if has_image:
         return
     words = _casefold_and_remove_spaces(text)

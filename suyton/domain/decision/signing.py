@@ -217,9 +217,9 @@ class OpenedPaper:
     """SHA-256 hash of the file that was read."""
 
     def check_same_file_as_read(self, prepared: Decision) -> None:
-        """Raise ReadOtherwise unless the file to be signed is exactly the file that was read.
+        """Raise ReadOtherwise unless the file to be signed is exactly the file that the signer read.
 
-        In between, a unit may have been renamed, a wage raised or a template changed.
+        Since the reading, a unit may have been renamed, the base wage raised or a template changed.
         """
         if self.sha256 and prepared.paper and self.sha256 != prepared.paper.sha256:
             raise errors.ReadOtherwise(title=prepared.title)

@@ -1,4 +1,4 @@
-"""The final check: whether a case may have its award, by all that is known of its nominee now.
+"""The final check: whether a nomination may be awarded, given the current facts about its nominee.
 
 Imports, joins, new facts and other cases change the answer until the decision is issued, so the same check runs at every
 step towards it. It forbids a repeated award, a second prize and an excess over a binding allowance. Any other condition
@@ -74,7 +74,7 @@ class SameDayPrizes:
 
 @dataclass(frozen=True)
 class FinalEvidence:
-    """What is known now of a case's nominee, on all their records."""
+    """The current facts about a case's nominee, from all of their linked records."""
 
     record: SubjectRecord
     rivals: tuple[Repeat, ...] = ()
@@ -115,7 +115,10 @@ class FinalCheck:
         return [*held, *self.evidence.rivals, *prize]
 
     def check_may_reach(self, step: Progress) -> None:
-        """Raise if a repeat or an allowance bars the case from ``step``. Only granted repeats bar a proposal.
+        """Raise if a repeated award, a wrong prize deduction or an allowance bars the case from reaching ``step``.
+
+        A repeat bars the case if it has reached ``step`` itself, or is on the same decision. A proposal is barred
+        only by repeats that were granted.
 
         Raises:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
@@ -133,7 +136,7 @@ class FinalCheck:
         check_within_allowances(self.case, self.evidence.uses)
 
     def list_findings(self, at: datetime, reached: Progress = Progress.PASSED) -> tuple[Finding, ...]:
-        """List the findings against the award: repeats at or past the step ``reached``, unmet conditions and doubts."""
+        """List findings against the award: repeats that are at or past ``reached``, unmet conditions and doubts."""
         repeats = (self.describe(repeat) for repeat in self.list_repeats() if repeat.progress >= reached)
         return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_doubts(at))))
 
@@ -182,7 +185,7 @@ class FinalCheck:
             yield build_doubt("discipline_period.not_judged", year=str(case.year))
 
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
-        """List each condition that fails now, or that is open although the appraisal found it proven."""
+        """Yield each condition that fails now, or that was proven at the appraisal and no longer is."""
         evidence, passed = self.evidence, self.evidence.appraisal_facts
         if self.rulebook is None:
             return

@@ -78,7 +78,7 @@ def list_related_awards(
 
 
 def list_similar_deeds(case: Nomination, record: SubjectRecord, cases: Iterable[Nomination]) -> Iterator[str]:
-    """Yield the names of a person's deeds that may be this one in other words, as two units seldom use the same."""
+    """Yield the names of the nominee's other achievements that may be this case's achievement, worded differently."""
     summary = "-".join(re.findall(r"[a-z0-9]+", fold_for_search(case.summary))) if not case.achievement_id else ""
     for one in record.honours:
         is_described_again = (
@@ -119,13 +119,13 @@ def list_unnamed_awards(case: Nomination, record: SubjectRecord, rulebook: Ruleb
 
 
 def _may_be_same_deed(case: Nomination, other: Nomination) -> bool:
-    """Return whether two names of one year may mean one deed. Few people do two sudden deeds in a year."""
+    """Return whether two cases of one year may be for the same deed: similar names, or two different sudden deeds."""
     is_sudden = case.kind is other.kind is CommendationKind.SUDDEN and case.achievement_id != other.achievement_id
     return other.year == case.year and (is_sudden or _is_reworded(case.achievement_id, other.achievement_id))
 
 
 def _is_reworded(achievement_id: str, other_id: str) -> bool:
-    """Return whether two ids differ, but one has all the words of the other."""
+    """Return whether two achievement ids differ, but one contains all the words of the other."""
     words, other = set(achievement_id.split("-")), set(other_id.split("-"))
     are_different = bool(achievement_id and other_id) and achievement_id != other_id
     return are_different and (words <= other or other <= words)

@@ -60,7 +60,8 @@ def judge_namesake(
 ) -> Iterator[Finding]:
     """Yield the warnings that would apply to the case if the namesake were its nominee.
 
-    Names repeat across a province, so the same year's merit counts only for a namesake with the same details.
+    Many people in a province share a name. So an award for the same year's merit causes a warning only if the
+    namesake's personal details match too.
     """
     unit = namesake.unit_name or "–"
     for repeat in _list_repeats(case, namesake, rulebook):

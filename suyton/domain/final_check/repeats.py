@@ -16,7 +16,7 @@ from suyton.domain.rules.terms import AwardCategory, CommendationKind
 
 
 class Progress(IntEnum):
-    """How far a case has come. Of two cases for one deed, the first to take a step keeps the other from taking it."""
+    """How far a case has advanced. Of two cases for one achievement, the first to reach a step blocks the other."""
 
     PROPOSED = 0
     PASSED = 1
@@ -26,7 +26,7 @@ class Progress(IntEnum):
 
 
 class Repeated(StrEnum):
-    """What a nominee can be given only once. The first three are the kinds of `Reservation`."""
+    """What two awards of one nominee may not share. ACHIEVEMENT, YEAR and AWARD are also the kinds of `Reservation`."""
 
     ACHIEVEMENT = "achievement"
     YEAR = "year"
@@ -61,7 +61,7 @@ def map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
 
 
 def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tuple[Repeated, str]]:
-    """Yield the keys under which a case on any of these records would have reserved what this case needs."""
+    """Yield the kind and key of each of the case's reservations, rebuilt for each of these records."""
     for record_id in record_ids:
         for what, reservation in map_reservations(case).items():
             yield what, record_id + reservation.key.removeprefix(case.honoured_id)
@@ -73,7 +73,7 @@ def may_repeat_an_award(case: Nomination) -> bool:
 
 
 def list_competing_cases(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
-    """Yield the nominee's other cases that claim the same achievement, year or award, reserved yet or not."""
+    """Yield the nominee's other cases that claim the same achievement, year or award, even if not yet reserved."""
     own = set(list_claim_keys(case, [""]))
     for other in nominee_cases:
         if other.id != case.id:
@@ -90,7 +90,7 @@ def conflicts_with_reservation(case: Nomination, what: Repeated, period: Achieve
 def advise_on_repeated_achievement(
     case: Nomination, repeats: Collection[Repeat], movements: Iterable[Movement]
 ) -> dict[str, str]:
-    """Return the message variant and facts that tell a refused proposer how to propose another deed of this name."""
+    """Return the message variant and facts that advise a proposer whose achievement was refused as a repeat."""
     if any(one.what is not Repeated.ACHIEVEMENT and one.progress is Progress.GRANTED for one in repeats):
         return {"variant": "proposed"}  # another achievement would be refused too
     if case.kind is not CommendationKind.MOVEMENT:

@@ -1,4 +1,4 @@
-"""Keep a proposal from escaping a movement's allowances and last day by giving the movement another name."""
+"""Detect a proposal that bypasses a movement's allowances or deadline by using another name for the movement."""
 
 from collections.abc import Collection, Container
 from datetime import date
@@ -14,9 +14,10 @@ _GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
 
 
 def check_movement_identified(candidature: Candidature, movements: Collection[Movement]) -> None:
-    """Check that a proposal names the province's movement that it is for, with the right type and dates.
+    """Check that a proposal for a stored movement names that movement, with the right commendation type and dates.
 
-    A movement that was never entered here, such as a national one, may be named freely unless it could be one that was.
+    A proposal may name a movement that is not stored, such as a national one, unless a stored movement may be the
+    one that is meant.
 
     Raises:
         MovementKindNeeded: it names one of them, but as another kind of commendation.
@@ -35,7 +36,11 @@ def check_movement_identified(candidature: Candidature, movements: Collection[Mo
 
 
 def _may_be_for_movement(movement: Movement, candidature: Candidature) -> bool:
-    """Return whether the proposal has a name like the movement's, or is in its period and would escape its limits."""
+    """Return whether a proposal may be for this stored movement, although it does not name it.
+
+    That is so if the names are similar. It is also so if the periods overlap and either the movement limits the
+    award, or the movement has a deadline for dossiers and the proposal names no achievement.
+    """
     is_limited = limits_award(movement, candidature.award_id)
     lacks_name = movement.dossiers_due_on is not None and not candidature.achievement_id
     is_of_its_time = overlaps_movement(movement, candidature.achieved_from, candidature.achieved_to)
@@ -50,7 +55,10 @@ def is_misnamed_in_case(movement: Movement, case: Nomination, movement_ids: Cont
 
 
 def check_movement_not_escaped(case: Nomination, movements: Collection[Movement]) -> None:
-    """Raise MovementNotEntered if a movement that was entered after the proposal limits the case's award."""
+    """Raise MovementNotEntered if the case seems to be for a movement that limits its award, but does not name it.
+
+    This happens if the movement was entered after the proposal.
+    """
     ids = {one.id for one in movements}
     if escaped := [
         one.name for one in movements if limits_award(one, case.award_id) and is_misnamed_in_case(one, case, ids)

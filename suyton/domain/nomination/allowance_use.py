@@ -103,7 +103,10 @@ class Pool:
 
     @property
     def counts_outside_awards(self) -> bool:
-        """True if awards decided outside this service count too. Their movement, round and sitting are unknown."""
+        """True if awards decided outside this service count too.
+
+        They count only in a filter by year, because their movement, round and sitting are unknown.
+        """
         return bool(self.year)
 
     def is_held_by(self, claim: AllowanceClaim) -> bool:
@@ -135,10 +138,11 @@ def count_award_nominees(
     *,
     at_most: bool = False,
 ) -> int:
-    """Count the nominees that an ``award_nominees`` share is based on; with ``at_most``, the highest possible count.
+    """Count the nominees that are the base of an ``award_nominees`` percentage or fraction.
 
-    ``holder_ids`` are the records that have one of the two awards without a case here. Records that ``person_ids`` maps
-    to one id count once.
+    With ``at_most``, return an upper bound that excludes no case. ``holder_ids`` are the records that have one of
+    the allowance's two awards without a case in this service. Records that ``person_ids`` maps to one id count
+    once.
     """
     live = [one for one in claims if at_most or one.has_reached(Milestone.PROPOSAL)]
     ground = "" if at_most else allowance.except_ground
@@ -174,7 +178,10 @@ class AllowanceUse:
 
 
 def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
-    """Return whether exceeding the allowance is refused even with a reason. An upheld complaint lifts a bloc's."""
+    """Return whether exceeding the allowance is refused even with a reason.
+
+    A bloc's allowance does not refuse a case whose complaint about not being endorsed was upheld.
+    """
     has_fresh_ballot = any(one.upheld and one.about == NominationStage.NOT_ACCLAIMED for one in case.complaints)
     return allowance.if_exceeded is IfExceeded.REFUSE and not (
         allowance.per is AllowanceScope.BLOC and has_fresh_ballot
@@ -182,7 +189,10 @@ def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
 
 
 def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
-    """Return whether the case has a reason to exceed the allowance. A unit's counts only for allowances at proposal."""
+    """Return whether the case has a valid reason to exceed the allowance.
+
+    A reason given by the unit, not the standing body, is valid only for an allowance that counts from the proposal.
+    """
     reason = case.allowance_reason
     if reason is None or is_excess_refused(allowance, case):
         return False
@@ -213,7 +223,7 @@ _COMPLAINT_ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_COMPLAINT)
 
 
 def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools: Sequence[Pool]) -> Iterator[Pool]:
-    """Yield the pools whose allowances must be checked before a user's step on the case is accepted."""
+    """Yield the `Pool` of each allowance that must be checked before a user's act on the case is accepted."""
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
     after = step.state

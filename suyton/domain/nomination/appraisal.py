@@ -158,7 +158,7 @@ def list_unproven_conditions(verdict: Verdict) -> list[Finding]:
 
 
 def list_decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
-    """List the findings with this answer, from the general rules and the verdict's ground."""
+    """List the findings that have this answer and come from the general rules or from the verdict's standard."""
     relevant_grounds = {"", verdict.ground_id}
     return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in relevant_grounds)
 
@@ -258,8 +258,8 @@ def build_honour_id(nomination: Nomination) -> str:
 def derive_subject_name_after_step(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
     """Return the name that the subject's record has after a step.
 
-    A correction always renames the record. A repeated proposal or an annulled correction renames it only if
-    the record still has this case's previous name, because another award's correction may have renamed it.
+    A correction always renames the record. A repeated proposal or an annulled correction renames the record only if
+    it still has this case's previous name, because another award's correction may have renamed it since.
     """
     name = step.state.subject_name
     is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)

@@ -81,7 +81,7 @@ class Candidature:
 
     @property
     def hashed_input(self) -> dict[str, object]:
-        """The fields that a retry must repeat. The hash is kept for ever, so it omits the record's personal details."""
+        """The fields hashed to recognise a retry. Personal details are omitted, as the hash is kept for ever."""
         omitted = {
             "attempt",
             "keeps_long_id",
@@ -101,7 +101,7 @@ class Candidature:
 
     @property
     def stated_last_day(self) -> date | None:
-        """The achievement's last day, unless it is only the default of `achievement_period`."""
+        """The achievement's last day; None if that day is only the default of `achievement_period`."""
         return self.achieved_to or (self.achieved_from if self.kind is CommendationKind.SUDDEN else None)
 
     @property
@@ -127,7 +127,7 @@ def _build_attempt_id(first_id: str, attempt: int, keeps_long_id: bool = False) 
 
 
 def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
-    """Build the ids of the case that this one follows ("" if none), and of the one that would follow it."""
+    """Build the ids of the previous attempt at this nomination ("" if there is none) and of the next attempt."""
     first_id, _, suffix = nomination_id.partition("~")
     attempt = int(suffix or 1)
     earlier = _build_attempt_id(first_id, attempt - 1, keeps_long_id=True) if suffix else ""
@@ -135,9 +135,11 @@ def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
 
 
 def allows_new_attempt(case: Nomination) -> bool:
-    """Return whether the award was cancelled for the office's own error, so that a new case may follow its recovery.
+    """Return whether a cancelled award may be proposed again once its prize is recovered.
 
-    The other grounds of Law 06/2022/QH15 Art. 93.2 are the nominee's fault. A bloc's round takes no case once reported.
+    That is allowed only after a cancellation for an unlawful appraisal, which is the office's error; the other
+    grounds of Law 06/2022/QH15 Art. 93.2 are the nominee's fault. It is not allowed in a bloc's round, which
+    accepts no case once it is reported.
     """
     return case.outcome == Outcome.CANCELLED_UNLAWFUL_APPRAISAL and not case.round_id
 
@@ -166,8 +168,8 @@ class Achievement:
 def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
-    Users cannot invent ids, because two ids would let one deed be rewarded twice. A movement's id counts, whatever
-    name comes with it. Raises AchievementUnknown or NoAchievementYet for an id that is not on record.
+    Users cannot invent ids, because two ids would let one deed be rewarded twice. If the id is that of a known
+    movement, the name is ignored. Raises AchievementUnknown or NoAchievementYet for an id that is not on record.
     """
     by_id = {one.id: one for one in known}
     name, code = candidature.achievement_name, candidature.achievement_id
@@ -192,18 +194,21 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
 
 
 def get_stated_period(case: Nomination) -> tuple[date | None, date | None]:
-    """Return the case's period, or no dates if it is the whole year, which a proposal without dates gets."""
+    """Return the first and last day of the achievement, or (None, None) if they are the default: the whole year."""
     period = case.achieved_from, case.achieved_to
     return (None, None) if period == (date(case.year, 1, 1), date(case.year, 12, 31)) else period
 
 
 def derive_achievement_year(last_day: date | None, today: date) -> int:
-    """Return the year of the achievement's last day; the calendar year if it has none, or that day is still to come."""
+    """Return the year of the achievement's last day, or the current year if that day is missing or in the future."""
     return min(last_day or today, today).year
 
 
 def fill_in_year(candidature: Candidature, today: date, year_under_review: int) -> Candidature:
-    """Fill in an omitted year: that of the last day, or else the year under review, unless the first day is later."""
+    """Fill in an omitted year from the achievement's last day.
+
+    Without a last day, use the year under review or the year of the first day, whichever is later.
+    """
     if last := candidature.stated_last_day:
         year = derive_achievement_year(last, today)
     else:
@@ -234,7 +239,10 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
 
 
 def find_contradicting_year(case: Nomination) -> int | None:
-    """Return the year that follows from the case's dates if it differs from the case's own, as version 1.1 allowed."""
+    """Return the year that the achievement's dates imply, if the case has another year; otherwise None.
+
+    Only version 1.1 accepted such a case.
+    """
     if case.kind not in KINDS_DATED_BY_LAST_DAY or not (case.achieved_to and case.proposed_at):
         return None
     year = derive_achievement_year(case.achieved_to, to_local_date(case.proposed_at))

@@ -109,7 +109,7 @@ def build_casework_chain(nomination_id: str) -> str:
 
 
 def needs_officer(case: Nomination) -> bool:
-    """Return whether work on the dossier remains, which a complaint can cause after its end."""
+    """Return whether the case is open or still has an open task, such as answering a complaint after it closed."""
     return not case.is_closed or bool(list_open_tasks(case))
 
 
@@ -118,8 +118,8 @@ def build_casework_entry(
 ) -> Entry:
     """Check that the dossier may pass from ``current`` to ``officer``, or to nobody, and build the audit entry.
 
-    Taking it away from a colleague requires naming them in ``instead_of``, so that of two officers who take a
-    dossier at the same time, the second is told.
+    To take a dossier from a colleague, the actor must name that colleague in ``instead_of``. So if two officers
+    take a dossier at the same time, the second gets DossierTaken.
     """
     stage, kind = (
         CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED,

@@ -26,7 +26,7 @@ def hash_summary(summary: str) -> str:
 
 
 def list_report_hashes(case: Nomination) -> set[str]:
-    """List the files of the case's own report. Letters, minutes and decisions cover many cases by design."""
+    """Return the hashes of the dossier's achievement reports. Other papers are expected to be shared between cases."""
     return {paper.sha256 for paper in case.dossier if paper.kind == DocumentKind.ACHIEVEMENT_REPORT}
 
 

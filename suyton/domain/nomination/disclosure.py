@@ -1,4 +1,4 @@
-"""Annotations that say who may read a case's field, how its past value is found, and if it is retained."""
+"""Annotations on a case's fields: who may read each, how its past value is found, and whether it is retained."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, dataclass, fields, replace

@@ -14,9 +14,11 @@ from suyton.domain.units.parents import is_unit_above
 
 
 def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, units: UnitHistories) -> None:
-    """Raise HomeUnitMustPropose if the home unit's bloc or head decides; RouteUnknown or UnitsAlone without a route.
+    """Check that a unit may propose another unit's nominee for this award.
 
-    The head of a unit also decides for the units under it.
+    Raises HomeUnitMustPropose if the route goes through a bloc, or if the home unit's head decides and the
+    proposing unit is not above the home unit. Raises RouteUnknown or UnitsAlone if the award has no route for the
+    nominee.
     """
     if not candidature.home_unit_id:
         return
@@ -27,7 +29,7 @@ def check_may_propose_for_home_unit(candidature: Candidature, rule: AwardRule, u
 
 
 def find_named_unit(candidature: Candidature, unit_names: KnownNames) -> tuple[str, str]:
-    """Find the unit that the nominee's name or workplace names; return its id, or "", and the workplace within it.
+    """Find a unit mentioned in the nominee's name or workplace; return its id (or "") and the workplace within it.
 
     “Phòng Tham mưu, Công an tỉnh” is the workplace “Phòng Tham mưu” at the unit “Công an tỉnh”.
     """

@@ -25,7 +25,7 @@ class NominationNotices(Notices[Nomination]):
             yield self._build_for_unit(f"nomination_{self.case.stage.value}")
 
     def list_reminders(self, code: str = "nomination_reminder") -> Iterator[Notice]:
-        """Remind whoever must act, except of a task that arose after the deadline."""
+        """Yield a reminder for each open task, except tasks that arose after the deadline."""
         case = self.case
         for task in list_open_tasks(case):
             if case.due_at is None or task.since <= max(case.due_at, case.stage_since):
@@ -53,7 +53,7 @@ class NominationNotices(Notices[Nomination]):
         yield from self.list_outcome()
 
     def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:
-        """Build the unit's notice that the procedure defines for a list's act; a repeated signal adds no second one."""
+        """Yield the notice to the unit that `PROCEDURE` defines for a list's act, keyed to be sent only once."""
         code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
         variant = self._choose_renumbering_variant(act) if act.act is NominationAct.NOTE_NUMBER else ""

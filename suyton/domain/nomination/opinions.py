@@ -24,7 +24,7 @@ ANSWER_TAGS = list_audit_tags(NominationAct.ANSWER_CONSULTATION)
 
 @dataclass(frozen=True)
 class ScanUse:
-    """An answer for which a scanned letter was entered."""
+    """One use of a scanned letter as an agency's answer on a case."""
 
     chain: str
     agency_name: str
@@ -38,7 +38,7 @@ class ScanUse:
         return not is_same_name(self.agency_name, other.agency_name)
 
     def is_opposite_of(self, other: "ScanUse") -> bool:
-        """Return whether both answer one case differently. One letter may agree to some cases and object to others."""
+        """Return whether both uses give different answers on the same case. Answers on different cases may differ."""
         return self.chain == other.chain and self.answer is not other.answer
 
 
@@ -51,7 +51,11 @@ def check_scan_fits_earlier_uses(entered: ScanUse, earlier: Iterable[ScanUse]) -
 
 
 def check_opinions_and_objections_settled(case: Nomination, at: datetime, *, is_after_council: bool) -> None:
-    """Raise OpinionRequired or ConsultationOpen, or as ``Publication.check_over`` if the name is published here."""
+    """Raise OpinionRequired or ConsultationOpen while an agency's answer is awaited.
+
+    Also call ``Publication.check_over`` if the period for public objections belongs to this step: before or after
+    the council.
+    """
     if required := list_awaited_opinions(case):
         raise OpinionRequired(agency=", ".join(one.agency_name for one in required))
     if waiting := [one.agency_name for one in case.open_consultations]:
@@ -61,7 +65,7 @@ def check_opinions_and_objections_settled(case: Nomination, at: datetime, *, is_
 
 
 def is_publication_due(case: Nomination) -> bool:
-    """Return whether the name is to be published now; after the council, the opinions come first."""
+    """Return whether the nominee's name must be published now. After the council, agencies' opinions come first."""
     publication = case.publication
     if publication is None or publication.until is not None:
         return False
@@ -75,7 +79,7 @@ def list_awaited_opinions(case: Nomination) -> tuple[Consultation, ...]:
 
 
 def list_bodies_yet_to_agree(case: Nomination, rule: AwardRule) -> tuple[str, ...]:
-    """List the bodies of the first incomplete group whose latest required opinion is not positive."""
+    """List the agencies that have not agreed yet, from the first group of required opinions that has any."""
     latest = {one.agency_name: one.answer for one in case.consultations if one.is_required}
     groups = (tuple(body for body in group if latest.get(body) is not AgencyAnswer.POSITIVE) for group in rule.opinions)
     return next(filter(None, groups), ())

@@ -57,7 +57,7 @@ def read_original_rules_and_arrival(case: Nomination, entries: Sequence[Entry]) 
 
 
 def get_appraisal_period_start(case: Nomination, beginning: Beginning) -> datetime:
-    """Return when the appraisal's limit began: on the day of receipt, unless the case has come back since."""
+    """Return when the appraisal's time limit began: the day of receipt, or the case's latest return to appraisal."""
     return case.received_at if case.received_at and case.stage_since == beginning.arrived_at else case.stage_since
 
 

@@ -28,7 +28,7 @@ _UNREDACTED_TAGS = {row.tag for row in PROCEDURE.transitions if row.bloc_may_rea
 
 
 def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
-    """Redact what the bodies above the bloc wrote, except these agencies' consultations."""
+    """Redact a case for other units: hide what offices above the bloc wrote, except consultations of ``agency_ids``."""
     is_reason_visible = (case.returned_from or case.stage) in _BLOC_STAGES and case.outcome not in _HOLD_OUTCOMES
     return reset_undisclosed_fields(
         case,

@@ -181,7 +181,7 @@ class DecisionIssued(SignalledAct):
 
 
 class DecisionRenumbered(SignalledAct):
-    """Copies a decision's corrected number, date and prize to the case, but keeps a higher level's later answer."""
+    """Copies a decision's corrected number, date and prize to the case, unless a higher level has answered since."""
 
     decided_on: date | None = None
     money: int | None = None

@@ -1,4 +1,4 @@
-"""The summary of a case: who, for what, both votes, the appraisal and the decision.
+"""The summary of a case: nominee, award, the bloc's and the council's votes, the appraisal and the decision.
 
 Every page and paper that sums up a case shows this one value.
 """
@@ -122,7 +122,7 @@ class CaseSummary:
 
 
 def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:
-    """Map each counted nomination to the ballot that decided on it: a second one, its item's, or the common one."""
+    """Map each counted nomination's id to the id of its deciding ballot: a second, per-item or whole-list ballot."""
     if (tally := voters.tally) is None:
         return {}
 
@@ -166,7 +166,7 @@ def map_vote_results(
 
 
 def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
-    """Return whether the case has gone back to before the council that gave this vote."""
+    """Return whether a council's vote no longer applies, because the case has returned to a stage before that vote."""
     stage = case.returned_from or case.stage
     return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
 

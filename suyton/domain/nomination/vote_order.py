@@ -29,7 +29,11 @@ class EarliestDay:
 
 
 def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> EarliestDay:
-    """Return the latest of the achievement, the bloc's vote, and a day of receipt that the standing body entered."""
+    """Return the earliest day on which the council may vote on the case, and the event that sets that day.
+
+    It is the latest of the achievement's date, the bloc's vote, and any day of receipt that the standing body
+    entered.
+    """
     entries = receipt.list_entries_since_proposal(entries)
     deed_ended_on = get_stated_period(case)[1] if case.kind is CommendationKind.SUDDEN else None
     days = [EarliestDay(deed_ended_on or receipt.get_first_day_of_achievement(case), "achievement")]

@@ -24,7 +24,7 @@ def index_awards_by_name(awards: Iterable[AwardRule | OwnAward]) -> AwardIdsByNa
 
 
 def index_former_names(editions: Sequence[OwnRules]) -> AwardIdsByName:
-    """Index the names that own awards had in these editions, oldest first, and that none has now."""
+    """Map the former names of the province's own awards to their ids. ``editions`` must be oldest first."""
     current = index_awards_by_name(editions[-1].awards if editions else ())
     every = index_awards_by_name(award for edition in editions for award in edition.awards)
     return {name: id_ for name, id_ in every.items() if name not in current}

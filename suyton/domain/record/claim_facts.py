@@ -1,4 +1,4 @@
-"""The facts of a record as they bear on one claim, and the result of judging a rule by them."""
+"""The facts of a record that are relevant to one claim, and the result of checking a rule against them."""
 
 from collections.abc import Iterable
 from datetime import date
@@ -86,8 +86,8 @@ class ClaimFacts:
     def judge_year_under_discipline(self, year: int) -> Answer:
         """Judge whether a year counts despite the subject's disciplinary periods.
 
-        Achievements count again after a period ends. If enough of the year is left, an attestation decides whether an
-        achievement dates from after the end.
+        Achievements count again after a period ends. If enough months of the year remain after that, an attestation
+        decides whether the achievement dates from those months.
         """
         disciplines = self.list_disciplines_in_year(year)
         if not disciplines:
@@ -99,7 +99,7 @@ class ClaimFacts:
         return self.judge_by_attestations(AFTER_DISCIPLINE, year)
 
     def _is_clear_of_discipline(self, day: date) -> bool:
-        """Return whether an achievement of this day counts despite that year's discipline."""
+        """Return whether an achievement on this day counts despite the subject's disciplinary periods in that year."""
         disciplines = self.list_disciplines_in_year(day.year)
         after_all = all(one.to is not None and one.to < day for one in disciplines)
         return not disciplines or (after_all and self._months_left > 0)
@@ -112,7 +112,7 @@ class ClaimFacts:
         return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
 
     def list_proof_of_past_awards(self, requirement: Holding) -> tuple[str, ...]:
-        """List the recorded honours and ratings that prove a condition; empty if too few."""
+        """Describe the recorded honours and ratings that meet a requirement on past awards; empty if it is not met."""
         last = self.claim.year - requirement.before
         first = self.claim.year - requirement.within + 1 if requirement.within else 0
         years = sorted(year for year in {*self.honours, *self.ratings} if first <= year <= last)
@@ -151,7 +151,7 @@ class ClaimFacts:
         ]
 
     def is_other_nomination(self, nomination_id: str) -> bool:
-        """Return whether a nomination id is empty or differs from the claim's."""
+        """Return whether a nomination id is empty or is not that of the nomination being judged."""
         return not nomination_id or nomination_id != self.claim.nomination_id
 
     def list_other_valid_honours(self) -> list[Honour]:

@@ -69,7 +69,7 @@ _PURPOSE_AFTER_BODY = re.compile(
 
 @lru_cache(4096)
 def find_body(text: str) -> str:
-    """Extract the awarding body's name from the text beside a decision or award, dropping what the award was for."""
+    """Extract the awarding body's name from a text, dropping any words that say what the award was for."""
     text = re.sub(r"(?i)^(c[ủu]a|do) ", "", trim(text))
     if not (purpose := _PURPOSE_AFTER_BODY.search(text)):
         return text
@@ -80,12 +80,12 @@ def find_body(text: str) -> str:
 
 @lru_cache(4096)
 def strip_purpose(award: str) -> str:
-    """Remove what an award was given for from its name, but not the body that follows."""
+    """Remove the words that say what an award was for, keeping the award's name and the awarding body."""
     return trim(re.sub(rf"(?i)\b(?={_AFTER_BODY}).+?(?= của | do |{BODY_MARK}|$)", "", award))
 
 
 def is_body_name(text: str) -> bool:
-    """Return whether a text begins like a body that gives awards, or like its level."""
+    """Return whether a text begins with the name of an awarding body or of a level of government."""
     return bool(match_start(_BODY, normalize_award_phrase(text)))
 
 
@@ -141,7 +141,7 @@ def count_awards(text: str) -> int:
 
 
 def _find_body_words(words: str) -> str:
-    """Reduce a normalized phrase to its body, which may also follow the purpose: “đột xuất của Bộ Y tế”."""
+    """Extract the awarding body from a normalized phrase, such as “Bộ Y tế” from “đột xuất của Bộ Y tế”."""
     words = strip_start(_BEFORE_BODY, words)
     if not (ends := find_all(_AFTER_BODY, words)):
         return words
@@ -177,7 +177,10 @@ class AwardReader:
         )
 
     def read(self, text: str) -> Reading:
-        """Parse an award's id, or its name if the rules lack it. `BODY_MARK` precedes each awarding body."""
+        """Parse a text into an award's id, or keep the text as a guess if the rules have no such award.
+
+        In ``text``, `BODY_MARK` precedes each awarding body.
+        """
         name, *bodies = text.split(BODY_MARK)
         words = normalize_award_phrase(name)
         if count_awards(text) != 1 or not match_start(ANY_AWARD, words):

@@ -28,11 +28,11 @@ _ANSWER_RANKS = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE:
 
 
 def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
-    """Judge a claim by every rule that bears on it.
+    """Judge a claim by every rule that applies to it.
 
-    The subject, the general rules and the award's requirements must all hold, and so must the
-    claimed ground, or any ground that fits where none is claimed. A fact that is missing leaves
-    the answer open unless its year is known to be complete.
+    The kind of subject must fit, and the general rules and the award's requirements must be met. So must the
+    claimed standard or, if none is claimed, any standard that fits. A missing fact makes the answer CANNOT_TELL,
+    unless its year is declared complete.
 
     Raises:
         AwardUnknown: the rulebook has no such award.
@@ -117,7 +117,7 @@ def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
 
 
 def _judge_reused_years(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
-    """Require an attestation if an earlier year of the period counted toward the same award."""
+    """Require an attestation of another achievement if the same award was given in an earlier year of the period."""
     claim, rule = claim_facts.claim, claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
@@ -142,7 +142,7 @@ def _build_no_ground_finding(code: str, award: AwardRule, fact: tuple[str, str])
 
 
 def _choose_closest_ground(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
-    """Return the ground that holds or comes closest; among equals, the first in the rule pack."""
+    """Return the standard that is met or is closest to being met; among equals, the first in the rule pack."""
 
     def rank_ground_by_failures(ground_id: str) -> tuple[int, int]:
         missed = sum(one.answer is not Answer.ELIGIBLE for one in by_ground[ground_id])
@@ -237,7 +237,7 @@ def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
 
 
 def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
-    """Report the honours left out of a merit claim, without failing it: only conditions that need them fail."""
+    """Report the honours that do not count toward a merit claim. This rule itself never fails the claim."""
     left_out = tuple(sorted(describe_honour(one) for one in claim_facts.left_out))
     if not left_out:
         return RuleResult(Answer.ELIGIBLE)
@@ -246,7 +246,7 @@ def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
-    """Report the initiatives already used, without failing the claim: only conditions that need them fail."""
+    """Report the initiatives that were already used. This rule itself never fails the claim."""
     named = claim_facts.claim.initiatives
     put_forward = {one.id for one in claim_facts.record.initiatives if not named or one.id in named}
     spent = sorted(put_forward & claim_facts.spent)

@@ -223,7 +223,7 @@ def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorde
 
 
 def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
-    """Strike a fact from the record. Only a decision can remove an honour that one granted.
+    """Remove a fact from the record. An honour that a decision granted can be removed only by another decision.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body.
@@ -277,7 +277,7 @@ def close_record_year(subject: Subject, year: int, status: YearStanding, act: Ac
 
 
 def list_fact_review_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
-    """List the standing body's task to review declared facts, pending ``since``; none if that is None."""
+    """List the standing body's task to review declared facts, open from ``since``; no task if ``since`` is None."""
     if since is None:
         return ()
     act, role = FactAct.CONFIRM.value, Role.STANDING_OFFICER

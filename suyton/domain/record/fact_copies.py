@@ -22,10 +22,10 @@ def drop_copies(facts: Iterable[RecordedFact]) -> list[RecordedFact]:
 
 
 def map_copies(facts: Iterable[RecordedFact]) -> dict[str, str]:
-    """Map the id of each duplicate fact to the id of the fact that is kept in its place.
+    """Map the id of each duplicate fact to the id of the fact that is kept instead.
 
-    An award that was granted here stands for its imported copy, also after it was cancelled. A fact that is only
-    declared stands for no other.
+    An award granted in this service is kept instead of its imported copy, even if the award was cancelled.
+    Unconfirmed facts are ignored.
     """
     kept: defaultdict[Hashable, list[RecordedFact]] = defaultdict(list)
     copies = {}
@@ -79,7 +79,7 @@ _build_award_key = lru_cache(1024)(canonicalize_award_name)
 
 
 def is_same_award(one: Honour, other: Honour) -> bool:
-    """Return whether two honours with the same `build_fact_key` come from one decision, or nothing tells them apart."""
+    """Return whether two honours with equal `build_fact_key` are one award: same decision, or no differing detail."""
     if (
         one.decided_on
         and other.decided_on
@@ -103,7 +103,7 @@ def _have_same_decision_number(one: Honour, other: Honour) -> bool:
 
 
 def _share_year(one: Honour, other: Honour) -> bool:
-    """Return whether the years agree. Some lists give the year of the decision instead of that of the achievement."""
+    """Return whether two honours' years agree, allowing that a spreadsheet may give the year of the decision."""
     if one.year == other.year:
         return True
     if one.imported_from == other.imported_from and not (one.nomination_id or other.nomination_id):

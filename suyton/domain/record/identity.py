@@ -89,8 +89,8 @@ class _Likeness(IntEnum):
 def match_identity(identity: SubjectIdentity, candidates: Collection[Subject]) -> RecordMatch:
     """Decide whether an identity matches one of the candidates, needs a new record, or needs the user to choose.
 
-    The candidates are records of the identity's unit and of the units that were merged into it. A record that another
-    of them continues stands for that other.
+    The candidates are records of the identity's unit and of the units that were merged into it. A match with a
+    record that was joined to a newer candidate counts as a match with the newer one.
     """
     own = [record for record in candidates if record.id != record.unit_id]
     likeness = {record: _compare_across_merger(identity, record) for record in own}
@@ -186,7 +186,7 @@ def _read_year_in_suffix(name: str) -> str:
 
 
 def build_name_key(name: str) -> str:
-    """Build the key that all records which may bear this name share."""
+    """Build the lookup key that is the same for all records that may have this name."""
     return canonicalize_name(strip_namesake_suffix(name))
 
 
@@ -209,9 +209,9 @@ def is_bare_section(name: str) -> bool:
 
 
 def is_name_of_unit(name: str, unit_names: Iterable[str], province_name: str) -> bool:
-    """Return whether a nominee's name, as that unit wrote it, means the unit itself.
+    """Return whether a nominee's name is one of the unit's own names, so that the nominee is the unit itself.
 
-    So does the first part of a long name, such as “Sở Giáo dục” for “Sở Giáo dục và Đào tạo”.
+    The first part of a long name matches too, such as “Sở Giáo dục” for “Sở Giáo dục và Đào tạo”.
     """
     whole = [*filter(None, unit_names)]
     first_parts = (re.split(", | và | [-–&] ", one)[0] for one in whole)
@@ -299,7 +299,7 @@ def format_birth(birth: str) -> str:
 
 
 def describe_record(record: Subject, post: str = "") -> str:
-    """Describe a record to somebody who may read it, so that it cannot be mistaken for a namesake's."""
+    """Describe a record with the details that distinguish it from a namesake's, for a user who may read them."""
     return ", ".join(
         filter(None, (record.name, format_birth(record.birth), record.staff_number, post, record.workplace))
     )
@@ -318,9 +318,10 @@ class Resemblance(IntEnum):
 
 
 def compare_subjects(record: Subject, other: Subject, *, is_same_unit: bool) -> Resemblance:
-    """Tell whether two records, of whichever units, may be one subject's. An unknown birth excludes nobody.
+    """Rate how likely two records, of any units, are to be the same subject's. A missing birth date is no mismatch.
 
-    Two spellings of an organisation's name are one name. So are a person's, if the birthday is the same.
+    Different spellings of an organisation's name count as the same name. For people, they count as the same name
+    only if the full dates of birth are equal.
     """
     resemblance = _compare_as_written(record, other, is_same_unit)
     if resemblance or build_plain_name_key(record.name) != build_plain_name_key(other.name):

@@ -10,7 +10,7 @@ from suyton.domain.record.identity import do_births_agree
 
 @dataclass(frozen=True)
 class LinkedRecords:
-    """All records of one person, newest first. Each continues the next, except in forks that version 1.1 allowed."""
+    """All linked records of one person, newest first. They form a chain, except for forks that version 1.1 allowed."""
 
     records: tuple[Subject, ...]
 
@@ -33,7 +33,7 @@ class LinkedRecords:
 
     @property
     def is_forked(self) -> bool:
-        """Whether a record is continued by two others, or the links form a cycle."""
+        """Whether two records link to the same earlier record, or the links form a cycle."""
         continued = [record.earlier_id for record in self.records if record.earlier_id in self.ids]
         return len(set(continued)) < len(continued) or len(continued) == len(self.records)
 
@@ -44,7 +44,7 @@ class LinkedRecords:
     def readable_by(self, unit_ids: Container[str] | None) -> "LinkedRecords":
         """Keep the records that these units may read: their own and the earlier linked ones, but no later ones.
 
-        None stands for a reader of all units.
+        If ``unit_ids`` is None, keep all records.
         """
         if unit_ids is None:
             return self

@@ -115,7 +115,7 @@ def require_join_permission(record: Subject, act: Act) -> None:
 
 
 def join_duplicate_record(duplicate: SubjectFile, person: SubjectFile, act: Act) -> Step[Subject]:
-    """Make a duplicate, with all records that are linked to it, the earlier records of a person.
+    """Join a duplicate record and its linked records to a person, as that person's earlier records.
 
     Raises:
         NotAuthorised, ReasonMissing.

@@ -175,10 +175,10 @@ def _list_fitting_initiatives(claim_facts: ClaimFacts, condition: Condition) -> 
 
 
 def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ...]:
-    """Choose as few initiatives as a ground needs, and leave the most useful ones free.
+    """Choose as few initiatives as a standard needs, leaving the most useful ones free for other awards.
 
-    One that a title already shares comes first, then the narrowest scope, then the oldest. Under rules that let an
-    initiative count again, none is chosen.
+    Prefer an initiative that can be shared with a title that already uses it, then the narrowest scope, then the
+    oldest. Choose none if the rules let an initiative count more than once.
     """
     claim, rulebook = claim_facts.claim, claim_facts.rulebook
     if not rulebook.general_rule(GeneralRuleId.INITIATIVE_ONCE):

@@ -29,8 +29,8 @@ class RecordNames:
 def check_name_matches_record(name: str, record: RecordNames, *, withdrawn_as: str, is_shared: bool) -> None:
     """Raise NameNotOnRecord unless a nomination under this name may use the record.
 
-    A withdrawn nomination that is proposed again renames its record. It may correct a typing error,
-    and more only if the record is not shared with facts or other nominations.
+    Proposing a withdrawn nomination again renames its record. The new name may always fix a typing error. It may
+    differ more only if the record has no facts or other nominations (``is_shared`` is false).
     """
     renames = withdrawn_as == record.name and (record.includes_similar_name(name) or not is_shared)
     if not (renames or record.includes_name(name)):

@@ -16,10 +16,10 @@ class AchievementPeriod:
 
     @property
     def days(self) -> tuple[date, date]:
-        """Return the first and last day that an award for it covers.
+        """The first and last day that an award for this achievement covers.
 
-        Without dates it may have happened at any time until the end of its year. The years of a movement that were
-        still to come are not covered.
+        An achievement without dates covers all time up to the end of its year. A period that continues after that
+        year, as a movement's may, is cut off at the year's end.
         """
         year_end = date(self.year, 12, 31)
         is_default = (self.first, self.last) == (date(self.year, 1, 1), year_end)
@@ -28,7 +28,10 @@ class AchievementPeriod:
         return self.first, min(self.last, year_end) if self.first <= year_end else self.last
 
     def is_separate_from(self, other: "AchievementPeriod") -> bool:
-        """Return whether the periods do not overlap and, unless both are of a movement, are in different years."""
+        """Return whether the two periods do not overlap and are in different years.
+
+        Two periods of movements may be in the same year.
+        """
         (first, last), (other_first, other_last) = self.days, other.days
         is_movement = self.kind is other.kind is CommendationKind.MOVEMENT
         return (last < other_first or other_last < first) and (is_movement or self.year != other.year)

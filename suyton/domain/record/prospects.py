@@ -24,7 +24,7 @@ _BY_RATINGS_OR_HONOURS = frozenset({Measure.RATING, Measure.HONOUR, Measure.RATI
 
 @dataclass(frozen=True)
 class Prospect:
-    """An award for which a subject's past years qualify it, or lack one fact."""
+    """An award for which a subject's past years qualify it, or would qualify it with one more fact."""
 
     award_id: str
     ground_id: str
@@ -68,7 +68,7 @@ class ProspectFinder:
         return any(one.measure is Measure.MEMBER_HONOUR for one in conditions)
 
     def list_prospects(self, record: SubjectRecord) -> tuple[Prospect, ...]:
-        """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
+        """List the awards the subject lacks for the year but qualifies for so far, with at most one fact missing."""
         record = resolve_award_ids_by_index(record, self._award_ids_by_name)
         held = {(one.year, one.award_id) for one in record.honours if not one.cancelled}
         held |= {(one.year, one.level.value) for one in record.ratings}
@@ -128,7 +128,7 @@ class ProspectFinder:
 
 
 def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:
-    """Yield the award's grounds that need several years. An award without grounds counts as one, with an empty id."""
+    """Yield the award's standards that span several years. An award without standards gets one with an empty id."""
     merit = CommendationKind.MERIT
     required = tuple(one for one in award.requirements if not one.kinds or merit in one.kinds)
     fitting = {one.id: one.conditions for one in award.grounds if subject in one.subjects and merit in one.kinds}
@@ -138,7 +138,7 @@ def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candid
 
 
 def _list_gaps(finding: Finding, condition: Condition | None) -> list[tuple[int | None, Gap]]:
-    """List each fact that a finding lacks, with its year if the condition asks for one every year."""
+    """List the facts missing for a finding, each with its year if the condition needs one per year, else with None."""
     remedies = tuple(one for one in finding.would_change if not one.startswith("paper:"))
     if finding.answer is Answer.ELIGIBLE or not remedies:
         return []

@@ -318,7 +318,7 @@ def build_initiative_id(name: str, unit_id: str) -> str:
 
 
 def build_initiative_key(initiative: Initiative) -> str:
-    """Build the key by which one person's entries of an initiative are one, although each unit gave it its own id."""
+    """Build a key that identifies one person's initiative by name, since each unit gives the initiative its own id."""
     return canonicalize_name(initiative.name) or initiative.id
 
 

@@ -57,8 +57,8 @@ class CarryRecord(OnRecord):
 class JoinRecords(OnRecord):
     """The standing body joins a duplicate and its linked records to this one, so that they share their facts.
 
-    The receipt names the record that got the link; parting that record undoes the join. The standing body is notified
-    of nominations that would now reward the person twice.
+    The receipt names the record that got the link; `PartRecords` on that record undoes the join. The standing body
+    is notified of nominations that would now reward the person twice.
     """
 
     earlier_id: Id

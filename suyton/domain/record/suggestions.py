@@ -31,19 +31,19 @@ class AwardFit:
 
 
 def suggest_awards(record: SubjectRecord, claims: Iterable[tuple[Claim, Rulebook]]) -> list[AwardFit]:
-    """Return the claims that the record does not rule out, best first, each on its best ground.
+    """Return the claims that the record does not rule out, best first, each with its best standard.
 
-    Among equals the given order holds.
+    Claims of equal rank keep their input order.
     """
     fits = (_choose_ground(record, claim, rulebook) for claim, rulebook in claims)
     return sorted(filter(None, fits), key=lambda fit: fit.rank)
 
 
 def suits_nominee(award: AwardRule, unit_kind: UnitKind | None, *, is_within_unit: bool) -> bool:
-    """Return whether an award is meant for a unit of this kind itself, or for somebody within it.
+    """Return whether an award suits the nominee: a unit of this kind or, with ``is_within_unit``, somebody in it.
 
-    A record does not say whether a collective is a hamlet. But an award whose conditions a hamlet's meeting confirms
-    goes to a hamlet or one of its households, which lie within a commune. And no unit of the province is a foreigner.
+    An award that needs the minutes of a hamlet's meeting suits only a nominee within a commune; the record does not
+    say whether a collective is a hamlet. An award for foreigners never suits a unit itself.
     """
     if any(HAMLET_MINUTES in one.evidence for one in award.requirements):
         return is_within_unit and unit_kind in {UnitKind.COMMUNE, None}
@@ -78,10 +78,10 @@ def choose_ground_id(record: SubjectRecord, claim: Claim, rulebook: Rulebook) ->
 
 
 def _choose_ground(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> AwardFit | None:
-    """Choose the best ground, and among equals the first in the rules.
+    """Choose the standard that fits the claim best; among equals, the first in the rules.
 
-    A ground for movements may serve other kinds too, but comes last for them: the user said that it is no movement.
-    The number of open conditions is ignored, since a short ground is not more likely to be true.
+    Standards that also serve movements come last, because the user said that the claim is not for a movement. The
+    number of unproven conditions is ignored, since a standard with few conditions is not more likely to be met.
     """
     grounds = rulebook.award(claim.award_id).grounds
     for_movements = {one.id for one in grounds if CommendationKind.MOVEMENT in one.kinds}

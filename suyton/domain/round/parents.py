@@ -42,9 +42,9 @@ def check_parent_may_propose(
     at: datetime,
     may_be_on_record_at: Callable[[str], bool],
 ) -> None:
-    """Check a proposal that a parent makes in the name of a unit under it.
+    """Raise ParentProposesOwnNominee if a parent unit proposes its own nominee in the name of a unit under it.
 
-    ``may_be_on_record_at`` says whether the records of a unit have somebody who may be the nominee.
+    ``may_be_on_record_at(unit_id)`` returns whether that unit has a record that may be the nominee's.
 
     Raises:
         ParentInSameRound: both take part in its round.

@@ -65,5 +65,5 @@ def list_yearly_unit_merit_awards(rulebook: Rulebook) -> tuple[str, ...]:
 
 
 def narrow_rulebook_for_round(rulebook: Rulebook) -> Rulebook:
-    """Return a round's rulebook, with the awards that its units may aim at or stand for."""
+    """Return the rulebook for a round: only the awards that begin in a bloc, and the units' yearly merit awards."""
     return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *list_yearly_unit_merit_awards(rulebook)))

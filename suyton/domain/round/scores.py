@@ -197,7 +197,7 @@ def _build_score_change(round_: BlocRound, line: ScoreLine, scored: SheetScore, 
 
 
 def count_scores_awaited(round_: BlocRound, at: datetime) -> int:
-    """Count the units for whose score the adoption has to wait; after the deadline it waits for none."""
+    """Count the units that have no score yet; return 0 once the scoring deadline has passed."""
     return sum(line.latest is None for line in round_.voters) if at < round_.scores_due_at else 0
 
 
@@ -233,9 +233,9 @@ def adopt_final_scores(
 def correct_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], reason: str, rulebook: Rulebook
 ) -> ScoredChange:
-    """Replace adopted scores. A unit that is not named keeps its score, and ``reason`` explains any change without one.
+    """Replace adopted scores. Omitted units keep their scores, and ``reason`` is the default reason for each change.
 
-    Raises ScoresUnchanged if all stay as they are.
+    Raises ScoresUnchanged if no score changes.
     """
     scored, changes = {}, []
     for final in finals:

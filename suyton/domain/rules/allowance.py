@@ -182,9 +182,9 @@ class Allowance(AllowanceTerms):
         )
 
     def raise_to(self, later: Mapping[str, str]) -> "Allowance":
-        """Return the allowance with the larger size and the milder consequence of its own and the ``later`` terms.
+        """Relax the allowance by the ``later`` terms: take the larger size and the milder ``if_exceeded`` of the two.
 
-        Terms that count other cases change nothing.
+        Return it unchanged if the later terms apply to a different set of cases.
         """
         own = self.format_terms()
         if any(own.get(name) != later.get(name) for name in {*own, *later} - _TERMS_OF_A_RAISE):
@@ -260,7 +260,10 @@ def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) 
 def select_allowances_for_unit(
     allowances: Collection[Allowance], unit_id: str, unit_kind: UnitKind | None
 ) -> tuple[Allowance, ...]:
-    """Keep the allowances for all units, and the most specific ones for this unit: by id, by kind, or “other units”."""
+    """Keep the allowances that apply to all units, and the most specific of those that apply to this unit.
+
+    An allowance for the unit's id comes first, then one for its kind, then one for “other units”.
+    """
     by_id = [one for one in allowances if unit_id in one.unit_ids]
     by_kind = [one for one in allowances if one.unit_kind and one.unit_kind is unit_kind]
     closest = by_id or by_kind or [one for one in allowances if one.other_units]

@@ -89,7 +89,7 @@ def extract_own_suffix(edition_id: str) -> str:
 
 
 def is_edition_of_files(edition_id: str) -> bool:
-    """Return whether the edition comes only from the pack and the province's rules file, with no rule set by page."""
+    """Return whether the edition comes only from files, with no rule that the province set on the rules page."""
     return re.search(r"\+[0-9a-f]{8}$", edition_id) is None
 
 

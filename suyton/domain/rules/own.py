@@ -57,7 +57,7 @@ class AwardAdviser(StrEnum):
 
 @dataclass(frozen=True)
 class OwnAward:
-    """An award that the province created by page or API, as typed. The Chairman decides it."""
+    """An award that the province created on the rules page or through the API, as entered. The Chairman decides it."""
 
     id: str
     name_vi: str
@@ -129,7 +129,7 @@ class OwnRules:
         return replace(self, edition=self.edition + 1, rules=rules, days=days)
 
     def with_award(self, award: OwnAward) -> "OwnRules":
-        """Return the next edition with this award, and without the rules that would hide its new values."""
+        """Return the next edition with this award, dropping the award's own rules that override its new values."""
         awards = _add_or_replace_override(self.awards, award)
         rules = (one for one in self.rules if one.award_id != award.id or not one.rule.startswith(_SET_BY_AWARD_FORM))
         return replace(self, edition=self.edition + 1, rules=tuple(rules), awards=awards)
@@ -138,7 +138,7 @@ class OwnRules:
         return _get_override(self.awards, award_id, "award")
 
     def choose_new_award_id(self, name: str) -> str:
-        """Derive an id from the name. A renamed award keeps its id, so that id may be taken."""
+        """Derive an unused award id from the name, adding the next edition's number if another award has that id."""
         taken, first = {one.id for one in self.awards}, derive_own_code(name)
         return f"{first}_{self.edition + 1}" if first in taken else first
 

@@ -50,8 +50,8 @@ from suyton.domain.rules.terms import (
 class BallotRule:
     """How one body votes on one award.
 
-    ``threshold`` and ``quorum`` are shares of the whole electorate, N: an absent, blank or
-    abstaining vote does not lessen it.
+    ``threshold`` and ``quorum`` are shares of all voting members, including those who are absent, abstain or vote
+    blank.
     """
 
     threshold: Ratio
@@ -81,14 +81,14 @@ class BallotRule:
         return self.quota if self.caps_yes or self.form is PaperForm.CHOOSE else None
 
     def has_marks_to_elect(self, candidates: int) -> bool:
-        """Return whether voters may mark enough names for this many candidates to all reach the threshold."""
+        """Return whether the limit on marks per ballot paper lets this many candidates all reach the threshold."""
         if self.marks is None:
             return True
         needed, given = candidates * self.threshold.numerator, self.marks * self.threshold.denominator
         return needed < given if self.threshold.more_than else needed <= given
 
     def limit_quota(self, places: int | None) -> "BallotRule":
-        """Return the rule with a quota of at most ``places``; None limits nothing."""
+        """Return the rule with its quota capped at ``places``; None leaves the quota unchanged."""
         return replace(self, quota=min((one for one in (self.quota, places) if one is not None), default=None))
 
 
@@ -178,7 +178,7 @@ class AwardRule:
         return self.bloc_ballot.limit_quota(min((one.compute_size(members) for one in limits), default=None))
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
-        """Count the top ranks that lead a bloc: one per award that the bloc may have, or one if there is no limit."""
+        """Return how many top ranks count as leading the bloc: as many as it may have awards, or 1 if unlimited."""
         sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
         return self.bloc_ballot.limit_quota(min(sizes, default=None)).quota or 1
 
@@ -214,7 +214,7 @@ class AwardRule:
         return found
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
-        """Return the routes for a type of commendation: key False for a unit itself, True for nominees within it."""
+        """Return the routes for a commendation type, keyed by True for nominees within a unit, False for a unit."""
         if self.is_retired:
             return {}
         if not self.routes and kind is CommendationKind.MERIT:
@@ -227,7 +227,7 @@ class AwardRule:
         return stations
 
     def subjects_for(self, kind: CommendationKind) -> tuple[SubjectKind, ...]:
-        """List the kinds of subject that have a ground of this kind, or all if none has."""
+        """List the kinds of subject that have a standard for this type of commendation, or all kinds if none has."""
         served = {one for ground in self.grounds if kind in ground.kinds for one in ground.subjects}
         return tuple(one for one in self.subjects if one in served) or self.subjects
 
@@ -257,7 +257,7 @@ class AwardRule:
         return tuple(dict.fromkeys((*needed, *self.evidence(ground_id))))
 
     def requires(self, measure: Measure) -> bool:
-        """Return whether a condition with this measure must hold on every ground and for every kind."""
+        """Return whether the award always requires a condition with this measure, whatever the standard and type."""
         return any(one.measure is measure and not one.kinds for one in self.requirements)
 
     def asks_for_initiatives(self, kind: CommendationKind) -> bool:
@@ -320,16 +320,16 @@ class Rulebook:
     """Whether a limit in calendar days moves past a day off. False in the rules that older cases carry."""
 
     def only(self, award_ids: Iterable[str]) -> "Rulebook":
-        """Return a copy with only these awards, for a case to carry."""
+        """Return a copy with only these awards' rules, to be stored with a case."""
         ids = set(award_ids)
         return replace(self, awards=tuple(rule for rule in self.awards if rule.id in ids))
 
     def with_awards(self, awards: Iterable[AwardRule]) -> "Rulebook":
-        """Return a copy in which these rules replace those of the same award; the last of an award counts."""
+        """Return a copy with these award rules added or replaced. If an award is given twice, its last rule is used."""
         return replace(self, awards=tuple({rule.id: rule for rule in (*self.awards, *awards)}.values()))
 
     def with_dated_rules_of(self, newest: "Rulebook") -> "Rulebook":
-        """Return a copy with the rules that depend on the date instead of the case: working days and wages."""
+        """Return a copy that takes the date-dependent rules (working days and base wages) from the other rulebook."""
         return replace(
             self,
             days_off=newest.days_off,

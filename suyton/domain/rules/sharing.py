@@ -64,7 +64,7 @@ class SharedRules:
         self._fixed: dict[RuleKey, tuple[object, str]] = {}
 
     def add(self, rules: AppliedRules, edition_id: str) -> MixedRules | None:
-        """Add a case's rules; if one differs from those collected so far, return the refusal that names it instead."""
+        """Add a case's rules and return None; or add nothing and return MixedRules if they conflict with others."""
         for key, value in rules.items():
             fixed, fixed_by = self._fixed.get(key, (value, edition_id))
             if fixed != value:
@@ -76,13 +76,13 @@ class SharedRules:
 
 
 def list_sitting_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
-    """Return for each case why it cannot share a sitting with the earlier ones that can, or None."""
+    """Return for each case the MixedRules error that bars it from one sitting with the cases before it, or None."""
     shared = SharedRules()
     return [shared.add(one.map_sitting_rules(), one.rulebook.pack_id) for one in cases]
 
 
 def list_decision_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
-    """Return for each case why it cannot share a decision with the earlier ones that can, or None."""
+    """Return for each case the MixedRules error that bars it from one decision with the cases before it, or None."""
     shared = SharedRules()
     return [shared.add(one.map_decision_rules(), one.rulebook.pack_id) for one in cases]
 
@@ -103,7 +103,10 @@ def build_sitting_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
 
 
 def build_decision_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
-    """Return the first case's rulebook for its award, with each kind of nominee's prize from that kind's first case."""
+    """Build a decision's rulebook from the first case's award.
+
+    The prize for each kind of nominee comes from the first case of that kind.
+    """
     first, by_kind = cases[0], {one.subject_kind: one for one in reversed(cases)}
     prizes = [one for one in first.award.prizes if one.subject not in by_kind]
     prizes += [one for kind, case in by_kind.items() for one in case.award.prizes if one.subject is kind]

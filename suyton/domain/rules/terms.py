@@ -237,7 +237,7 @@ class Condition:
 
 @dataclass(frozen=True)
 class Ground:
-    """One alternative on which an award may be given: all its conditions must hold."""
+    """A standard: one set of conditions that earns an award if all are met. An award may have several."""
 
     id: str
     name_vi: str

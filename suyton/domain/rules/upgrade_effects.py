@@ -40,7 +40,7 @@ def _list_changed_fields(old: AwardRule | Rulebook, new: AwardRule | Rulebook) -
 
 
 def map_several_leading_places(round_: BlocRound, rulebook: Rulebook) -> dict[str, int]:
-    """Count the leading places for each award that has several. Before 1.2.0 only the first place led."""
+    """Map each award id to the number of top ranks that lead the bloc, where above 1. Before 1.2.0 it was always 1."""
     awards = (
         one
         for one in rulebook.awards
@@ -55,7 +55,7 @@ def _list_conditions(award: AwardRule) -> list[Condition]:
 
 
 def map_counted_attestations(rulebooks: Iterable[Rulebook]) -> dict[str, str]:
-    """Map the name of each attested fact that these rules count to the name under which they ask for it."""
+    """Map the current and former names of each attestation that the rules require to its current name."""
     conditions: list[Condition] = [
         condition
         for rulebook in rulebooks

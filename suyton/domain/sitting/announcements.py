@@ -49,14 +49,14 @@ def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
 
 
 def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:
-    """Find the members who have an opinion from paper in one state and not in the other."""
+    """List the ids of the members whose opinion on paper is in ``sitting`` but not in ``other``."""
     known = {(one.account_id, one.paper) for one in other.opinions}
     entered = ((one.account_id, one.paper) for one in sitting.opinions if one.paper is not None)
     return list(dict.fromkeys(one[0] for one in entered if one not in known))
 
 
 def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iterator[Notice]:
-    """Invite those who have joined the council since a coming sitting was convened or last moved."""
+    """Yield invitations to a coming sitting for members who joined the council since it was convened or postponed."""
     is_coming = sitting.stage is SittingStage.CONVENED and sitting.meets_at > at
     for account_id in {*sitting.with_seats_of(council).invitee_ids} - {*sitting.invitee_ids} if is_coming else ():
         key, role = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}", Role.COUNCIL_MEMBER

@@ -89,7 +89,7 @@ def list_items_to_postpone(sitting: Sitting, tallies: ItemTallies) -> Iterator[t
 
 
 def merge_counted_items(sitting: Sitting, tallies: ItemTallies, rulebook: Rulebook) -> Tally:
-    """Merge the tallies of the items that had their quorum. Quotas hold across items."""
+    """Merge the tallies of the items that met their quorum, applying each quota across all items."""
     counted = [tally for tally in tallies.values() if tally is not None and tally.quorum_met]
     rules = ballots.list_council_ballot_rules(sitting, sitting.agenda, rulebook)
     return items.merge_item_tallies(sitting, counted, rules, vote_entitlement.count_electorate(sitting, rulebook))

@@ -65,7 +65,7 @@ def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
 
 
 def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Rulebook) -> Rulebook:
-    """Return the sitting's rulebook with the rules of the added items. An empty sitting takes all their rules."""
+    """Return the rulebook extended by the added items' awards, or ``added`` itself if the sitting has no items yet."""
     return rulebook.with_awards(added.awards) if sitting.all_items else added
 
 

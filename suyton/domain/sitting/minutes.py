@@ -131,9 +131,10 @@ def build_sitting_minutes(sitting: Sitting) -> MinutesData:
 
 
 def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinutes | None:
-    """Collect the figures for the minutes of a bloc's ballot, or None before the count.
+    """Collect the figures for the minutes of a bloc's ballot, or return None before the count.
 
-    The rulebook says whether recused voters leave the base of a share. Without one, they do not.
+    The rulebook says whether recused voters are left out of the total for percentages. Without a rulebook they are
+    included.
     """
     tally = round_.tally
     if tally is None:

@@ -26,7 +26,7 @@ def with_places_left(sitting: Sitting, places_left: Mapping[str, int] | None) ->
 
 
 def with_paper_ballot(sitting: Sitting, rulebook: Rulebook, now: datetime, gone: Collection[str] = ()) -> Sitting:
-    """Return the sitting with the ballot that is due: on its agenda, or on the candidates who are tied."""
+    """Return the sitting with its next ballot, held on paper: on the agenda, or on the tied candidates."""
     opened = replace(sitting, opinions=(), closes_at=now, stage_since=now)
     if sitting.stage is not SittingStage.TIED:
         return replace(opened, tally=None, item_votes=(), meeting=None)

@@ -18,7 +18,7 @@ def check_stand_in_has_role(sitting: Sitting, stand_in: Actor, at: datetime) -> 
 
 
 def check_still_members(sitting: Sitting, council: Council, account_ids: Collection[str]) -> None:
-    """Raise NotASeat if one of these has a seat in the open vote, but has left the council since."""
+    """Raise NotASeat if one of these accounts has a seat in the sitting but has since left the council."""
     members = {seat.account_id for seat in council.seats}
     if left := [seat.name for seat in sitting.seats if seat.account_id in {*account_ids} - members]:
         raise NotASeat(names=ListFact(left), variant="left")

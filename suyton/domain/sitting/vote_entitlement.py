@@ -28,7 +28,7 @@ def list_item_voters(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
 
 
 def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
-    """Store the current roll on closed votes that lack one, before the attendance changes."""
+    """Record who was absent on each closed item vote that does not say so yet. Call this before attendance changes."""
     off_roll = list_absent_voter_ids(sitting)
     votes = (
         replace(vote, off_roll=off_roll) if vote.is_closed and vote.off_roll is None else vote

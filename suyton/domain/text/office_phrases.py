@@ -113,14 +113,14 @@ _HEAD = (
 
 
 def is_head_of_unit(body: str, unit_names: Iterable[str]) -> bool:
-    """Return whether a deciding body such as “Giám đốc Sở Y tế”, or just “Giám đốc”, is the unit with these names."""
+    """Return whether a deciding body such as “Giám đốc Sở Y tế”, or just “Giám đốc”, means this unit or its head."""
     names = "|".join(normalize_award_phrase(name) for name in unit_names if name)
     unit = rf"(ủy ban nhân dân )?({names})( (tỉnh|thành phố)\b.*)?"
     return bool(match_whole(rf"{_HEAD}|sở|đơn vị|cơ quan|({_HEAD} )?{unit}", normalize_award_phrase(body)))
 
 
 def get_label_if_names_award(label: str) -> str:
-    """Return a title or group label if it names an award, known or not."""
+    """Return a title or group label if it begins with the name of any award, even one not in the rules; else ""."""
     return " ".join(label.split()) if match_start(ANY_AWARD, _strip_words_before_award(label)) else ""
 
 
@@ -194,7 +194,7 @@ _WORKER = (
 def guess_occupation(post: str) -> str:
     """Guess the occupation from a job title such as “Bác sĩ, Trưởng khoa Nội”.
 
-    “Giám đốc” alone cannot tell: a director may head a department or a company.
+    “Giám đốc” (director) alone is ambiguous: a director may head a department or a company.
     """
     words = normalize_phrase(post, _POST_ABBREVIATIONS)
     if found := find_key_by_start(_OCCUPATIONS, words):
@@ -273,7 +273,7 @@ def names_another_person(beside: str) -> bool:
 
 
 def is_person_name(text: str) -> bool:
-    """Return whether a cell holds a person's name. Capitals hide word case, so they need a known family name."""
+    """Return whether a cell has one person's name. An all-caps name must also have a common family or middle name."""
     name = split_person_cell(text.strip()).name
     return is_single_person_name(name) and (not name.isupper() or has_common_family_name(name))
 
@@ -292,7 +292,10 @@ def split_stage_names(name: str) -> tuple[str, str]:
 
 
 def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
-    """Return whether a name may be several or carry a remark, other than a namesake's birth year or workplace."""
+    """Return whether a name cell seems to have several names or a remark.
+
+    A birth year or workplace in brackets, which distinguishes namesakes, is not a remark.
+    """
     bare = strip_namesake_suffix(name)
     suffix = name.removeprefix(bare).strip(" ()")
     if not is_person:

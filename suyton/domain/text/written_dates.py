@@ -25,7 +25,7 @@ _STRAY_SHARE = 20
 
 
 class DayOrder(StrEnum):
-    """The order of day and month in a column. The value is appended to a date that could be either."""
+    """The order of day and month in a column of dates. The value is a suffix for dates that are ambiguous."""
 
     DAY_FIRST = ""
     MONTH_FIRST = " (m/d)"
@@ -33,7 +33,7 @@ class DayOrder(StrEnum):
 
 
 def _split_numbers(text: str) -> tuple[list[str], int]:
-    """Return a date's numbers, and its month if it has a month's name. Other words leave no numbers."""
+    """Return a date's numbers, and the number of its named month or 0. A text with other words gives no numbers."""
     words = _FILLERS.sub(" ", fold_for_search(text[:100]))
     name = _MONTH_NAME.search(words)
     rest = _MONTH_NAME.sub(" ", words, count=1)
@@ -48,7 +48,7 @@ def split_day_and_month(text: str) -> tuple[int, int] | None:
 
 
 def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
-    """Decide the order of day and month by the dates that allow only one; return None if there is no such date."""
+    """Infer a column's order of day and month from its unambiguous dates; return None if it has none."""
     pairs = list(filter(None, map(split_day_and_month, texts)))
     day_first = sum(second <= len(_MONTHS) < first for first, second in pairs)
     month_first = sum(first <= len(_MONTHS) < second for first, second in pairs)
@@ -81,7 +81,7 @@ def split_day_order(text: str) -> tuple[str, DayOrder]:
 
 
 def read_day(text: str, earliest: date, latest: date) -> Reading:
-    """Parse a date from ``earliest`` to ``latest``. A two-digit year means the last such year up to ``latest``."""
+    """Parse a date between ``earliest`` and ``latest``. A two-digit year gets the latest century that fits."""
     text, order = split_day_order(text)
     if _NO_DATE.fullmatch(fold_for_search(text)):
         return Empty()
@@ -97,7 +97,7 @@ def read_day(text: str, earliest: date, latest: date) -> Reading:
 
 
 def _list_meanings(text: str, last_year: int) -> tuple[date | None, date | None]:
-    """Return the day that a text usually means, and the one that it means if the month comes first."""
+    """Parse a text as a date in two ways, day first and month first; each is None if it is not a valid date."""
     if serial := _SERIAL.fullmatch(text):
         return _SERIAL_EPOCH + timedelta(int(serial[1])), None
     numbers, month = _split_numbers(text)
@@ -124,7 +124,7 @@ def expand_year(two_digits: int, last_year: int) -> int:
 
 
 def read_birth(text: str, today: date) -> Reading:
-    """Read a date of birth, or a year with or without a month, of which only the year is kept."""
+    """Parse a date of birth. If the text has only a year, or a month and year, keep only the year."""
     last_year = today.year - _LEAST_AGE
     if alone := _YEAR_ALONE.fullmatch(_FILLERS.sub(" ", fold_for_search(text[:100]))):
         return Read(alone[1]) if _EARLIEST_BIRTH.year <= int(alone[1]) <= last_year else NotUnderstood()

@@ -78,8 +78,8 @@ def get_or_derive_bloc_year(
 ) -> BlocYear:
     """Return the bloc's stored year, or derive one from the latest earlier year.
 
-    A derived year keeps the members that still exist, and suggests the earlier deputy as leader if
-    that is one of them.
+    A derived year keeps the members that still exist. It suggests the earlier deputy as leader if that unit is
+    still a member.
     """
     stored = next((one for one in years if one.year == year), None)
     if stored is not None:

@@ -84,7 +84,7 @@ class Council:
         return tuple(seat for seat in self.seats if seat.post != _STAND_IN)
 
     def with_stand_ins(self, account_ids: Collection[str]) -> "Council":
-        """Mark those who hold a member's role only in order to stand in, and so have no seat of their own."""
+        """Return the council with these plain members marked as stand-ins, who have no seat of their own."""
         seats = (
             replace(one, post=_STAND_IN) if one.account_id in account_ids and one.post == "member" else one
             for one in self.seats
@@ -196,7 +196,10 @@ class UnitHistories:
         return self.by_id[unit_id].kind if unit_id in self.by_id else None
 
     def resolve_active_unit_id(self, unit_id: str, day: date) -> str:
-        """Return the unit while active, then its successor, or "" once dissolved. Mergers never form a cycle."""
+        """Return the id of the unit that acts for this one on ``day``: itself, its successor, or "" if dissolved.
+
+        The search always ends, because mergers never form a cycle.
+        """
         while unit_id and (unit := self.by_id.get(unit_id)) is not None:
             if unit.ending is None or day < unit.ending.ended_on:
                 break
@@ -255,7 +258,7 @@ UNIT_LEVEL_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 
 
 def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
-    """Derive appointments at merged units: one held at a unit holds at all merged into it."""
+    """Derive, from each appointment at a unit, the same appointment at every unit that was merged into it."""
     return tuple(
         replace(one, scope_id=unit_id, valid_from=max(one.valid_from, since))
         for one in appointments
@@ -267,7 +270,7 @@ def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHis
 def derive_merged_province_roles(
     appointments: Iterable[Appointment], provinces: Mapping[str, Province]
 ) -> tuple[Appointment, ...]:
-    """Derive appointments at merged provinces: one held at a province holds at all merged into it."""
+    """Derive, from each appointment at a province, the same appointment at every province that was merged into it."""
     return tuple(
         replace(one, scope_id=merged_scope, valid_from=max(one.valid_from, local_midnight_in_utc(merged.merged_on)))
         for merged in provinces.values()
@@ -287,8 +290,8 @@ def derive_bloc_roles(
 ) -> tuple[Appointment, ...]:
     """Derive yearly bloc leader and deputy appointments from a user's unit officer roles.
 
-    They end when the unit is dissolved, or merged into one outside the bloc. The deputy then leads, until the standing
-    body names another leader.
+    An appointment ends when its unit is dissolved, or merged into a unit outside the bloc. If the leader leaves in
+    this way, the deputy leads until the standing body names another leader.
     """
     officer, derived = [one for one in appointments if one.role is Role.UNIT_OFFICER], []
     for year in years:

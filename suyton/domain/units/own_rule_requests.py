@@ -26,7 +26,7 @@ from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSe
 
 
 class OnOwnRules(OnProvinceSettings):
-    """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
+    """Base class of the acts that create a new edition of the province's own rules. Open cases keep their edition."""
 
     editions: Annotated[tuple[str, str], LookedUp] = field(default=("", ""), kw_only=True)
     """The editions for new cases before and after this act."""

@@ -16,7 +16,7 @@ from suyton.domain.units.organisation import (
 
 
 def list_ancestor_ids(units: UnitHistories, unit_id: str) -> Iterator[str]:
-    """List a unit's parent, that one's parent, and so on."""
+    """List the ids of a unit's ancestors, beginning with its parent."""
     while unit_id in units.by_id and (unit_id := units.by_id[unit_id].parent_id):
         yield unit_id
 

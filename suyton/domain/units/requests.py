@@ -41,8 +41,8 @@ class ClassifyUnit(OnUnit):
 class SetUnitParent(OnUnit):
     """The standing body or an administrator sets or removes a unit's parent.
 
-    The parent's officers read the unit's cases and records and act for it, but do not vote for it, and have no
-    say for it in a round in which both take part. The unit is notified. Nobody places a unit under their own.
+    The parent's officers can read the unit's cases and records and act for it. They cannot vote for it, or act for
+    it in a round in which both units take part. The unit is notified. Users may not make their own unit the parent.
     """
 
     parent_id: Annotated[str, "id or empty"]

@@ -67,9 +67,9 @@ def _fill_template(template: bytes, content: Any) -> bytes:
 
 
 def _check_no_external_references(draft: DocxTemplate) -> None:
-    """Raise ExternalReference if Word would fetch or run anything in the rendered draft, hyperlinks aside.
+    """Raise ExternalReference if Word would fetch or run anything in the rendered draft, except hyperlinks.
 
-    Checking the template would not do: it could assemble such a reference from pieces.
+    Checking only the template is not enough, because it could assemble such a reference from pieces.
     """
     package = draft.docx.part.package
     for one in package.iter_rels():

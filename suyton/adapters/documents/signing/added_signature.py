@@ -106,7 +106,7 @@ def _is_certifying_signature(signature: EmbeddedPdfSignature) -> bool:
 
 
 def _check_signature_field_and_locks(signature: EmbeddedPdfSignature, field_name: str) -> None:
-    """Check that this is the expected signature, and that number, date and seal can follow.
+    """Check that the signature is in the expected field, and still allows adding the number, date and seal.
 
     Raises:
         NotSigned: it is in the field prepared for the other signer.

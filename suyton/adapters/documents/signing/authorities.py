@@ -38,8 +38,8 @@ class Authority:
     def needs_issuer_or_fresh_crl(self, at: datetime) -> bool:
         """Return whether the authority's issuer or CRL is missing, or the CRL expires soon after ``at``.
 
-        A short-lived list counts as expiring from the middle of its validity. A list that is being
-        fetched automatically counts only once it has expired.
+        A short-lived CRL counts as expiring soon once half its validity has passed. An automatically fetched CRL is
+        reported only once it has expired.
         """
         if self.ocsp_to and self.ocsp_to > at and not self.certified_by:
             return False

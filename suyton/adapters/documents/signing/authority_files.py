@@ -66,7 +66,11 @@ def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
 
 
 def _describe_crl(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
-    """Choose a CRL's path: CRLs of one issuer, key, scope and kind share the name before the dot, and sort by age."""
+    """Build the `AuthorityFile` of a CRL, choosing its path in the trust store.
+
+    CRLs with the same issuer, key, scope and kind (base or delta) share the file name up to the first dot. The rest
+    of the name sorts them by age.
+    """
     # Only the signature tells the key. Without a known signer a list is a series of its own, and replaces none.
     signer = find_crl_signer(listed, authorities)
     series = f"{identify_signer(signer)} {listed.is_delta} ".encode() + listed.scope if signer else listed.der

@@ -50,7 +50,7 @@ class CertificateBinder:
 
 
 def find_signing_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
-    """Return the refusal that a signature with the certificate in ``file`` would get now."""
+    """Return the error with which signing with the certificate in ``file`` would be refused now, if any."""
     certificate, *others = parse_x509_certificates(file)
     try:
         trusted = trust.load_snapshot()

@@ -188,7 +188,10 @@ def make_untrusted_error(certificate: x509.Certificate, cause: str, authority: x
 
 
 def has_trusted_issuer_with_crl(certificate: Certificate, trusted: TrustSnapshot) -> bool:
-    """Return whether the issuer is trusted and has a CRL; by name, as older bindings have no stored file."""
+    """Return whether the certificate's issuer is trusted and has a CRL.
+
+    Issuers are compared by name, because certificates bound by older releases have no stored file.
+    """
     crl_issuers = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {
         _format_x509_name(one, "subject")

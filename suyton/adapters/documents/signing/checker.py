@@ -91,7 +91,10 @@ class PadesChecker:
 
 
 def _examine_file(pdf: bytes, trusted: TrustSnapshot) -> Examination:
-    """Verify every signature. Any exception is blamed on the file, so this must not use the database or a store."""
+    """Verify every signature in the file.
+
+    Any exception is reported as a defect of the file, so this must not use the database or a store.
+    """
     sha256 = hashlib.sha256(pdf).hexdigest()
     try:
         file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))

@@ -32,7 +32,7 @@ _WEAK_DIGESTS = {"sha1": "SHA-1", "md5": "MD5", "md2": "MD2"}
 
 @dataclass(frozen=True)
 class SignatureEvidence:
-    """A PDF signature's checks, except signer trust. If ``stamped``, ``signed_at`` is a trusted time stamp."""
+    """The checks of a PDF signature, except trust in its signer. ``signed_at`` is trusted only if ``stamped``."""
 
     field: str
     certificate: x509.Certificate
@@ -132,7 +132,7 @@ class SignedFile:
         )
 
     def _list_fillable_fields(self, revision: int) -> set[str]:
-        """Return the fillable fields still empty at a revision; not all tools honour locks."""
+        """Return the fillable fields that are still empty at a revision; not all signing tools honour field locks."""
         root = self.reader.get_historical_root(revision)
         # The form exists: the signature was found in one of its fields.
         fields = [reference.get_object() for reference in root["/AcroForm"]["/Fields"]]

@@ -59,7 +59,7 @@ class _FetchTarget:
 
 
 class RevocationFetcher:
-    """Fetches and stores CRLs and OCSP responses; several processes at worst repeat a request."""
+    """Fetches and stores CRLs and OCSP responses. Concurrent processes are safe: at worst they repeat a request."""
 
     def __init__(self, trust: TrustFolder, store: RevocationStore) -> None:
         self._trust = trust
@@ -205,7 +205,7 @@ def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
 
 
 async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: TrustSnapshot) -> RevocationSource:
-    """Verify an OCSP response as of now: its responder's short-lived certificate may postdate a signature."""
+    """Verify an OCSP response as of now, since its responder's certificate may be newer than the PDF's signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":
         raise _FetchFailed(FetchFailure.NO_STATUS)

@@ -33,11 +33,11 @@ async def require_unrevoked(
     others: Iterable[x509.Certificate] = (),
     crls: Iterable[crl.CertificateList] = (),
 ) -> None:
-    """Raise CertificateRevoked or CertificateUntrusted unless the path was good at ``at``.
+    """Raise CertificateRevoked or CertificateUntrusted unless the path is known to be unrevoked at ``at``.
 
-    The last certificate needs a current CRL or OCSP response. An authority above it needs one only
-    if its certificate has a URL for it. A revocation by any source counts, however old the source is;
-    only a hold yields to a later one.
+    The last certificate needs a current CRL or OCSP response. An authority above it needs one only if its
+    certificate has a URL for it. A revocation from any source counts, however old the source is. Only a certificate
+    hold can be lifted by a later source.
     """
     chain = list(path.iter_certs(include_root=True))
     lists = [one for one in (*trusted.crls, *_parse_embedded_crls(crls)) if not is_dated_ahead(one.this_update)]
@@ -95,7 +95,7 @@ class _CertificateCheck:
     others: Sequence[x509.Certificate]
 
     async def is_known_good(self, at: datetime) -> bool:
-        """Return whether a current source covers the certificate; raise CertificateRevoked."""
+        """Return whether a current CRL or OCSP response covers the certificate; raise CertificateRevoked if revoked."""
         revocations = [one for one in self._iter_revocations() if one.revoked_at <= at and one.reason != _REMOVED]
         lists = list(self._merge_base_and_delta_crls(at))
         for one in revocations:
@@ -181,7 +181,7 @@ class _CertificateCheck:
 
 
 def _read_entry(der: bytes) -> tuple[datetime, str]:
-    """Return the date and reason of a list's entry."""
+    """Return the revocation date and reason of a CRL entry."""
     entry = crl.RevokedCertificate.load(der)
     return entry["revocation_date"].native, entry.crl_reason_value.native if entry.crl_reason_value else ""
 

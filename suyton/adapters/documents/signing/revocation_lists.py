@@ -46,7 +46,7 @@ class RevocationList:
         return self.next_update is not None and at <= self.next_update
 
     def completes(self, base: "RevocationList", at: datetime) -> bool:
-        """Return whether this is a current delta list for a base list of the same key."""
+        """Return whether this is a delta CRL for ``base`` that is current at ``at``. Both must have the same key."""
         return (
             self.base_number is not None
             and self.base_number <= base.number
@@ -55,7 +55,7 @@ class RevocationList:
         )
 
     def can_update(self, base: "RevocationList") -> bool:
-        """Return whether this delta list continues a base list of the same key and scope."""
+        """Return whether this delta CRL can be applied to ``base``, which must have the same key and scope."""
         is_understood = self.build_excerpt().critical_extensions <= KNOWN_CRL_EXTENSIONS
         return is_understood and (self.base_number or 0) <= base.number and self.this_update >= base.this_update
 
@@ -81,7 +81,7 @@ class RevocationList:
         return b""
 
     def build_excerpt(self, entry: bytes = b"") -> crl.CertificateList:
-        """Return the list with only this entry; its signature still covers :attr:`signed_bytes`."""
+        """Return a copy of the CRL that has only this entry; its signature still covers :attr:`signed_bytes`."""
         full_crl, entries = self.load_full_crl(), parser.emit(*_SEQUENCE, entry)
         fields = full_crl["tbs_cert_list"]
         parts = (entries if name == "revoked_certificates" else fields[name].dump() for name in fields)

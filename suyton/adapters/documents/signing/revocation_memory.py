@@ -1,4 +1,4 @@
-"""Stores each revocation for good: an authority may drop the entry of an expired certificate (RFC 5280, 3.3)."""
+"""Stores each revocation permanently, as a CRL may drop the entry of an expired certificate (RFC 5280, 3.3)."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256

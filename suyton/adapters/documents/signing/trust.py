@@ -271,7 +271,7 @@ class TrustFolder:
     def require_snapshot(self) -> TrustSnapshot:
         """Return the snapshot for verifying a signature; raise CheckerBusy if a file or the folder cannot be read.
 
-        A folder that never existed is not missed if administrators have uploaded the roots.
+        A missing trust folder is no error if it never existed and administrators have uploaded root certificates.
         """
         try:
             trusted = self.load_snapshot()

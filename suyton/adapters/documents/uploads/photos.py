@@ -40,7 +40,10 @@ def load_upright_photo(photo: bytes) -> Image.Image:
 
 
 def _convert_for_scaling(image: Image.Image) -> Image.Image:
-    """Convert 16-bit grey and palette images, which Pillow would clip to white or scale without their thin lines."""
+    """Convert 16-bit grey and palette images before scaling.
+
+    Otherwise Pillow would clip 16-bit grey to white, and drop the thin lines of palette images.
+    """
     if image.mode.startswith("I"):
         return image.point(lambda grey: grey / 256).convert("L")
     if image.mode in {"1", "P"}:

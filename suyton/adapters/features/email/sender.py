@@ -117,7 +117,7 @@ class SmtpMailer:
     def __init__(
         self, database: Database, public_url: str = "", mailbox: SmtpServer | None = None, overlay: str = ""
     ) -> None:
-        """Take as `overlay` the province's rules file, which may have its own calendar."""
+        """Create the mailer. `overlay` names the province's rules file, which may change the working calendar."""
         self._overlay = overlay
         self._database = database
         self._wording = Wording.load()

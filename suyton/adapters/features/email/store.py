@@ -32,12 +32,12 @@ class SentEmail:
 
     @property
     def is_deferred(self) -> bool:
-        """Whether the rejection is temporary, so that it can be retried (RFC 5321, 4.2.1)."""
+        """Whether the mail server rejected the e-mail only temporarily, so it can be retried (RFC 5321, 4.2.1)."""
         return self.refusal.startswith("4")
 
     @property
     def is_still_owed(self) -> bool:
-        """True if the server deferred it or refused to relay, so that a later e-mail must repeat its content."""
+        """Whether the server deferred or refused to relay the e-mail, so a later e-mail must repeat its content."""
         return self.is_deferred or is_relay_refusal(self.refusal)
 
 

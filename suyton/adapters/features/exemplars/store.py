@@ -159,7 +159,7 @@ def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> N
 
 
 def sync_exemplars_with_decision(session: Session, cases: Iterable[Nomination], step: Step[Decision]) -> None:
-    """Update the exemplars of these cases, which link to their decision only while it is public."""
+    """Update the exemplars of these cases, since an exemplar links to its decision only while that is public."""
     by_model = {build_exemplar_id(case.id): case for case in cases}
     act = Act(f"process:{step.state.chain}:{step.state.revision}", SYSTEM_ACTOR, step.entry.at)
     for id_ in session.scalars(select(ExemplarRow.id).where(ExemplarRow.id.in_(by_model))).all():

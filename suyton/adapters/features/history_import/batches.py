@@ -51,7 +51,10 @@ class BatchCounts:
 
 
 def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dict[str, list[RecordedFact]]:
-    """Map each record's id to the facts on all records of its person, in any status, except from undone imports."""
+    """Map each record's id to the facts on all of its person's records, leaving out facts from undone imports.
+
+    Facts of every status are included.
+    """
     linked = read_linked_records(session, subject_ids)
     facts = read_facts_by_record(session, {*subject_ids, *linked}, FactRow.source.not_in(_UNDONE_IMPORTS))
     return {
@@ -167,7 +170,10 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
 
 
 def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple[HistoryImport, str, Overlap]]:
-    """Read the facts and closed years that imports in force skipped as duplicates on these records, oldest first."""
+    """Read the facts and closed years of these records that imports skipped as duplicates, oldest first.
+
+    Imports that were undone are left out.
+    """
     link, imports = ImportedRecordRow, HistoryImportRow
     query = select(link.import_id, link.subject_id, link.overlap).where(
         link.subject_id.in_(subject_ids),
@@ -189,9 +195,10 @@ def _hand_over_overlaps(
     lost: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
 ) -> None:
-    """Restore the facts and closed years that an undo removed, under the first import that had skipped them.
+    """Restore the removed facts and closed years that another import had skipped as duplicates.
 
-    As in `write_batch`, a fact that the person still has from another source is stored as a copy.
+    Each is credited to the first import that skipped it. As in `write_batch`, a fact that the person still has from
+    another source is stored as a copy.
     """
     recorded = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
     facts: list[dict[str, object]] = []

@@ -67,7 +67,7 @@ _BATCH = TypeAdapter(list[RecordChange])
 
 @dataclass(frozen=True)
 class RecordToReview:
-    """A record that an import kept apart from a possible namesake, or for which it found no unit."""
+    """An imported record that may duplicate a namesake's record, or for which the import found no unit."""
 
     subject: Subject
     namesake: Subject | None
@@ -87,9 +87,10 @@ class SqlHistoryImports(Queries):
     def plan_import(
         self, rows: Sequence[HistoryRow], standing_body_id: str, complete_years: range, awards: Iterable[AwardRule] = ()
     ) -> HistoryPlan:
-        """Work out what the rows would add to the records. This changes nothing.
+        """Work out what the rows would add to the records, without changing anything.
 
-        ``awards`` are today's, among which are those that an earlier import kept by name.
+        ``awards`` are the current award rules. They resolve the awards that an earlier import stored by name,
+        without an id.
         """
         with self._transactions.open_read_session() as session:
             candidates = load_record_candidates(session, {row.identity for row in rows if not row.is_unit})
@@ -142,7 +143,7 @@ class SqlHistoryImports(Queries):
             return find_receipt_by_key(session, f"history_import:{import_id}", STARTED, act)
 
     def start_undo(self, import_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
-        """Stop an import if it still runs, and begin to take back all that it added."""
+        """Stop an import if it is still running, and begin to remove everything that it added."""
         act = Act(key, actor, at, reason, asked=hash_user_input(reason))
         with self._transactions.open_write_session() as session:
             head, row = _lock_import(session, import_id)

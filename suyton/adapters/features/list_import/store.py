@@ -23,7 +23,7 @@ class SpreadsheetMappings(Queries):
     """Stores users' corrections to list imports: the field of each column heading, and the value of each text."""
 
     def find_import_corrections(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
-        """Return the saved columns and answers; both are empty if nothing was saved."""
+        """Return the saved field of each column heading and the saved answers about cell texts; empty if none."""
         with self._transactions.open_read_session() as session:
             row = session.get(SpreadsheetMappingRow, (kind, owner_id))
             return (row.columns, row.answers) if row else ({}, {})

@@ -37,7 +37,7 @@ class PublicServicePortal:
         return cls(database, access) if access else None
 
     def tell(self, place: int) -> int:
-        """Report stage changes after log position ``place``, retry the backlog, and return the position reached."""
+        """Report stage changes after audit log position ``place``, retry the backlog, and return the new position."""
         until = time.monotonic() + MAX_BATCH_SECONDS
         self._order.assign_and_get_last_position()
         entries, backlog = self._order.list_entries_after(place, AT_ONCE), self._backlog.list_items_by_chain()

@@ -116,7 +116,7 @@ class _Source(Protocol):
 
 @dataclass(frozen=True)
 class _Entries:
-    """The audit entries that are exceptions."""
+    """Counts and lists the audit exceptions that are recorded as audit entries."""
 
     conditions: Mapping[ExceptionKind, ColumnElement[bool]]
     where: Sequence[ColumnElement[bool]]
@@ -245,7 +245,7 @@ class ExceptionQueries(Queries):
         return YearExceptions(self._transactions, filters.visible_to, sources)
 
     def find_undo_links(self, entries: Iterable[SealedEntry]) -> UndoLinks:
-        """Find what these entries undid and what undid them, anywhere in their chains."""
+        """Find which acts these entries undid, and which later acts undid these entries."""
         with self._transactions.open_read_session() as session:
             return _read_undo_links(session, {one.entry.chain for one in entries if one.entry.tag in LINKED_TAGS})
 
@@ -282,7 +282,7 @@ def _find_unmarked_parent_acts(session: Session, where: Sequence[ColumnElement[b
 
 
 def _list_excess_sources(session: Session, filters: ExceptionFilter) -> list[_Source]:
-    """List the sources of cases over an allowance: stored rows that are up to date, and the other cases recomputed."""
+    """List the exception sources for cases over an allowance: current cached rows, and the other cases recomputed."""
     outdated = {year: match_outdated_cases(session, year) for year in filters.allowance_years}
     where = [or_(*(match_current_rows(*one) for one in outdated.items()))]
     fresh = [*compute_excesses(session, or_(*outdated.values())).values()]

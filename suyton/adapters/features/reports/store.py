@@ -98,7 +98,7 @@ class Pace:
 
 @dataclass(frozen=True)
 class Working:
-    """How many of a year's recipients have a known occupation, and how many are not managers."""
+    """The number of a year's award recipients whose occupation is known, and of those who are not managers."""
 
     year: int
     people: int

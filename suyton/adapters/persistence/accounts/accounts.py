@@ -134,7 +134,7 @@ class Accounts(Queries):
         return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
     def get_council_for_sitting(self, council_id: str, at: datetime) -> Council:
-        """Return the council without seats for accounts named as stand-ins during their current appointment."""
+        """Return the council, omitting accounts that attended as a stand-in during their current appointment."""
         named = type_coerce(EntryRow.facts, JSON)[STAND_IN_ACCOUNT_FACT].as_string()
         stand_ins = select(AppointmentRow.account_id).where(
             AppointmentRow.role == Role.COUNCIL_MEMBER,

@@ -67,7 +67,7 @@ _CREDENTIAL = slice(len(_COLUMNS), -2)
 def _select_caller(
     credential: type[TokenRow | SessionRow], columns: Sequence[Any], *validity_filters: ColumnElement[bool]
 ) -> Select[*tuple[Any, ...]]:
-    """Select a caller: one row per appointment, bloc year led, and province."""
+    """Build the query for a token's or session's account, joined to its appointments, led blocs and all provinces."""
     scope = AppointmentRow.scope_id
     leads = or_(BlocYearRow.leader_unit_id == scope, BlocYearRow.deputy_unit_id == scope)
     return (

@@ -196,7 +196,11 @@ class Credentials(Queries):
             return from_row(row, Account) if row and row.is_active_at(datetime.now(UTC)) else None
 
     def link_external_identity(self, account_id: str, provider: str, subject: str) -> Account | None:
-        """Link a single sign-on identity and return the account; None if it is closed or either has another link."""
+        """Link a single sign-on identity to the account, and return the account.
+
+        Return None if the account is closed, has another identity at this provider, or the identity belongs to
+        another account.
+        """
         with self._transactions.open_write_session() as session:
             row = session.get(AccountRow, account_id, with_for_update=True)
             of_account = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)

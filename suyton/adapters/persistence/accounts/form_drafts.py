@@ -29,9 +29,10 @@ class DraftRevision:
 
 @dataclass(frozen=True)
 class DraftEdit:
-    """The revision that a tab loaded, and the one that it saves now.
+    """The revision of a form draft that a browser tab loaded, and the revision that the tab is saving now.
 
-    The tab may replace what it loaded and its own earlier saves, so a save whose answer was lost causes no conflict.
+    A tab may overwrite the revision that it loaded and its own earlier saves, so a lost HTTP response causes no
+    conflict.
     """
 
     loaded: DraftRevision
@@ -60,9 +61,9 @@ class FormDrafts(Queries):
     """Stores form drafts. Only their author can read them."""
 
     def save_draft(self, draft: FormDraft, edit: DraftEdit | None = None) -> bool:
-        """Save a draft over the previous one, and delete expired drafts of all accounts.
+        """Save a form draft over the previous one, and delete the expired drafts of all accounts.
 
-        Return False, and leave the previous draft, if it is newer than `edit`.
+        Return False, without overwriting, if the stored draft is newer than the revisions in `edit`.
         """
         with self._transactions.open_write_session() as session:
             session.execute(delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - DRAFT_RETENTION))

@@ -113,7 +113,7 @@ def lock_chain_head(session: Session, chain: str) -> ChainHead:
 
 
 def lock_audit_chains(session: Session, chains: Sequence[str]) -> None:
-    """Lock those of the chains that exist, always in the same order so that nobody deadlocks."""
+    """Lock the existing audit chains among these, always in the same order to avoid deadlocks."""
     session.connection().execute(_LOCK_HEADS, {"chains": chains}).all()
 
 
@@ -155,7 +155,7 @@ def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_ke
 def append_entry_after_head(
     session: Session, head: ChainHead, entry: Entry, filter_keys: AuditFilterKeys
 ) -> SealedEntry:
-    """Append an audit entry without computing its ``state_sum``, which must be set."""
+    """Append an audit entry whose state hash (``state_sum``) the caller has already set."""
     chained = _link_entry_to_chain(head, entry)
     connection = session.connection()
     connection.execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
@@ -212,13 +212,13 @@ def insert_notices(session: Session, notices: Iterable[Notice]) -> None:
 
 
 def find_receipt(session: Session, entry: Entry) -> Receipt | None:
-    """Return the act's receipt if it is logged; raise IdempotencyKeyReused if its key has other content."""
+    """Return the act's receipt if it is logged; raise IdempotencyKeyReused if its key was used for other input."""
     content_hash = entry.facts.get(INPUT_HASH_FACT, "")
     return _find_receipt_or_reject_reuse(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
 
 
 def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act, older_hash: str = "") -> Receipt | None:
-    """Return the receipt of the act logged under this idempotency key, when its entry cannot be rebuilt.
+    """Return the receipt of the act logged under this idempotency key, for callers that cannot rebuild its entry.
 
     ``older_hash`` is the hash that an earlier version computed for the same input.
     """

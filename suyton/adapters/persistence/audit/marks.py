@@ -21,7 +21,7 @@ BATCH_SIZE = 10_000
 
 class AuditMarks(Queries):
     def record_verified_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
-        """Mark the head of each chain that has grown, and return the hash of all marks."""
+        """Record the head of each audit chain that has grown, and return the hash over all recorded heads."""
         marked = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
         grown = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
             ChainRow.length > func.coalesce(marked.scalar_subquery(), 0)
@@ -36,10 +36,10 @@ class AuditMarks(Queries):
         return self.hash_recorded_chain_heads()
 
     def hash_recorded_chain_heads(self, last_mark_id: int | None = None) -> str:
-        """Return a hash over the marks up to ``last_mark_id``, such as ``412:9f86d0…``.
+        """Return a hash over the recorded chain heads (marks) up to ``last_mark_id``, such as ``412:9f86d0…``.
 
-        Stored outside the database, it reveals an audit log that was rewritten or restored: the hash of the first 412
-        marks must never change.
+        Stored outside the database, it reveals an audit log that was rewritten or restored: the hash of the first
+        412 marks must never change.
         """
         marks = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
         if last_mark_id is not None:

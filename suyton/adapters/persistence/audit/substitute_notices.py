@@ -21,10 +21,10 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
 
 
 def make_substitute_acted_notice(entry: Entry) -> Notice | None:
-    """Return the notice to the person in whose place an act was done, if there is one.
+    """Build the notice that tells an absent user that their substitute acted; None if no substitute did the act.
 
-    The key admits one notice per substitute and day, because one act on many cases has hundreds
-    of entries.
+    The notice's key allows one notice per substitute and day, because one act on many cases has hundreds of
+    entries.
     """
     absent_id = entry.author.in_place_of
     if not absent_id:

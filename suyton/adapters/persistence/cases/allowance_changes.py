@@ -27,7 +27,7 @@ class AllowanceChanges:
         self._on_page, self._in_files = cache(self._read_page_changes), cache(self._read_file_changes)
 
     def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
-        """Return the case's allowance with any increase in force now or, for an ended case, when it ended."""
+        """Return the allowance with any increase that is in force now or, for an ended case, was when it ended."""
 
         def find_terms(changes: _Changes) -> Mapping[str, str]:
             return next((terms for at, terms in changes if claim.is_open_at(at)), {})

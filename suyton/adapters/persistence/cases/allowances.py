@@ -71,11 +71,12 @@ class _OutsideAward(NamedTuple):
 
 
 class AllowanceReader:
-    """Reads allowances and their use within one transaction.
+    """Reads allowances and how much of each is used, within one transaction.
 
-    ``pending`` cases count as if they were stored, and take their places in the given order. With ``at_most``, a share
-    of nominees has the largest size that it can ever have had, and an award without a case takes no place from a case
-    that was decided before it was put on record.
+    ``pending`` cases count as if they were stored, and use up the allowance in the given order. ``at_most`` asks
+    for the most lenient reading: an allowance that is a share of the nominees gets the largest size that it can
+    ever have had, and an award without a nomination does not displace a case that was decided before that award was
+    recorded.
     """
 
     def __init__(self, session: Session, pending: Iterable[Nomination] = (), *, at_most: bool = False) -> None:
@@ -132,7 +133,7 @@ class AllowanceReader:
         )
 
     def list_excesses(self, *where: ColumnElement[bool], only_binding: bool = False) -> Iterator[Excess]:
-        """Yield the results of `list_exceeded_uses` with each case's full state loaded."""
+        """Yield each matching case, fully loaded, with the use of each allowance that it exceeds."""
         found = [(claim.id, use) for claim, use in self.list_exceeded_uses(*where, only_binding=only_binding)]
         query = select(NominationRow.state).where(NominationRow.id.in_({case_id for case_id, _ in found}))
         cases = {case.id: case for case in self._session.scalars(query)} if found else {}
@@ -186,7 +187,7 @@ class AllowanceReader:
             yield match_movement(pool.movement_id)
 
     def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
-        """Read these awards of the pool's year that have no nomination, such as imported ones, each once."""
+        """Read the recorded awards with these ids in the allowance's year that have no nomination, each once."""
         if not pool.counts_outside_awards:
             return []
         rules = [rule for rulebook in self._rulebooks.values() if rulebook for rule in rulebook.awards]
@@ -229,7 +230,10 @@ class AllowanceReader:
         return read_unit_histories(self._session)
 
     def _list_outside_award_times(self, pool: Pool) -> list[datetime]:
-        """List when each award that uses the pool without a nomination was recorded; none if a ground is exempt."""
+        """List when each award without a nomination that counts against the allowance was recorded.
+
+        The list is empty if the allowance exempts a standard (``except_ground``).
+        """
         rule = pool.allowance
         if pool not in self._outside:
             awards = [] if rule.except_ground else self._read_outside_awards(pool, rule.award_id)
@@ -238,6 +242,7 @@ class AllowanceReader:
         return self._outside[pool]
 
     def _count_base(self, pool: Pool, claims: Collection[AllowanceClaim]) -> int:
+        """Count the nominees, units or people of which the allowance is a share."""
         movement = self._find_movement(pool.movement_id)
         match pool.allowance.share_of:
             case ShareBase.AWARD_NOMINEES:
@@ -257,7 +262,8 @@ class AllowanceReader:
     def _sort_by_time_of_claim(self, ids: Sequence[str], milestone: Milestone) -> list[str]:
         """Sort case ids by when each case last began to count against the allowance, according to the audit log.
 
-        Awards that were granted without a reason come first, since they cannot give their places back.
+        Awards that were granted without a reason for exceeding the allowance come first, since they can no longer
+        make room for other cases.
         """
         stages = HOLDING_STAGES[milestone]
         takings = select(EntryRow.chain, func.max(EntryRow.id)).where(
@@ -290,14 +296,17 @@ def list_uses_to_check(session: Session, before: Nomination | None, step: Step[N
 
 
 def list_uses_if_decided(session: Session, cases: Collection[Nomination]) -> dict[str, list[AllowanceUse]]:
-    """Map each case's id to the use of its binding allowances, if all these cases had their award."""
+    """Map each case's id to how much of its binding allowances would be used if all these cases were awarded."""
     reader = AllowanceReader(session, [replace(one, stage=NominationStage.AWARDED) for one in cases])
     pools = {case.id: reader.list_pools(AllowanceClaim.from_nomination(case)) for case in cases}
     return {id_: [reader.read_use(one) for one in own if one.allowance.is_binding] for id_, own in pools.items()}
 
 
 def list_unjustified_excesses(session: Session, *where: ColumnElement[bool]) -> Iterator[Excess]:
-    """Yield the decided cases that exceed a binding allowance, even at its largest size, with no recorded reason."""
+    """Yield the decided cases that exceed a binding allowance without a recorded reason.
+
+    Each allowance is taken at the largest size that it can ever have had.
+    """
     reader = AllowanceReader(session, at_most=True)
     found = reader.list_excesses(NominationRow.stage.in_(DECIDED_STAGES), *where, only_binding=True)
     return (one for one in found if one.case.allowance_reason is None and one.case.destroyed_at is None)

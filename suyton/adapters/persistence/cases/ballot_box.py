@@ -354,7 +354,7 @@ def _append_ballot_entry(session: Session, row: BallotRow, entry: Entry) -> None
 def _build_ballot_entry(
     ballot_id: str, act: str, act_key: str, at: datetime, stages: tuple[str, str], facts: dict[str, str]
 ) -> Entry:
-    """Build a system audit entry. The round's or sitting's chain records who asked for it, and why."""
+    """Build a system audit entry for a ballot. The user and reason are in the round's or sitting's own entry."""
     stage_from, stage_to = stages
     return Entry(
         chain=format_ballot_chain_name(ballot_id),
@@ -391,7 +391,7 @@ _LOCK_BALLOT = (
 
 @dataclass(frozen=True)
 class LockedBox:
-    """A ballot whose row and chain head are locked. ``ballot`` has an empty roll."""
+    """A ballot whose row and audit chain head are locked. The voter list in ``ballot`` is left empty."""
 
     ballot: Ballot
     stage: BallotStage

@@ -30,6 +30,8 @@ from suyton.ports import Notice
 
 
 class Casework(Queries):
+    """Stores which officer of the standing body is assigned to each dossier."""
+
     def find_officers(self, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
         """Map these nominations to their officers; unassigned ones are left out."""
         with self._transactions.open_read_session() as session:

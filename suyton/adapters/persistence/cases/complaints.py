@@ -1,4 +1,4 @@
-"""Finds out whether a case can resume past its appraisal, so that the answer to a complaint is never refused."""
+"""Checks whether a case can resume without a new appraisal, so that answering a complaint never fails."""
 
 from suyton.adapters.persistence.cases.repository import sync_subject_with_nomination
 from suyton.adapters.persistence.decisions.final_checks import check_nomination_step

@@ -34,7 +34,8 @@ def store_messages_of_nomination(session: Session, before: Nomination | None, st
 def store_messages_of_round(session: Session, before: BlocRound | None, step: Step[BlocRound]) -> None:
     """Store the messages that a round's act sends to its nominations. Call it after the round's row is written.
 
-    Raise Unsettled if a ballot would open while a nomination has yet to hear of the last one, and so would miss it.
+    Raise Unsettled if a ballot would open while a nomination still has a pending message from the round, since that
+    nomination would be left off the ballot.
     """
     act, round_ = ROUNDS.get_act_of_tag(step.entry.tag), step.state
     if act in {RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT} and list_awaited_receivers(session, round_.chain):

@@ -116,7 +116,7 @@ def _match_cases_affected_after(session: Session, position: int) -> ColumnElemen
 
 
 def _list_shared_awards(session: Session, changed_ids: Collection[str], *, has_new_facts: bool) -> set[str]:
-    """List the awards whose allowance all units share, if the changed awards or new facts may count against it."""
+    """List the awards with a province-wide allowance that the changed awards or new facts may count against."""
     editions = session.execute(select(RulebookRow.edition, RulebookRow.sha256)).all()
     rulebooks = (find_archived_rulebook(session, *one) for one in editions)
     return {

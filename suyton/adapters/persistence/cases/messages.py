@@ -51,7 +51,10 @@ def store_messages(session: Session, messages: Iterable[Message], at: datetime) 
 
 
 def store_signals(session: Session, batches: Iterable[Signals], at: datetime) -> None:
-    """Store a list's messages to nominations. Ended nominations get only those that reopen them or need a reply."""
+    """Store the messages of a round, sitting or decision to its nominations.
+
+    An ended nomination gets only the messages that reopen it or need a reply.
+    """
     for batch in batches:
         acts = list(batch.acts)
         if ids := [id_ for id_, act in acts if not batch.reopens and act.act not in PLACING_ACTS]:
@@ -122,7 +125,7 @@ class SqlMessages(Queries):
         return [Message(*row) for row in self._fetch_rows(oldest)]
 
     def count_awaited(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
-        """Count all pending messages sent by this case, or by any case with one pending for it or these nominations."""
+        """Count the pending messages of this case, and of every sender that it or these nominations are waiting for."""
         receivers = [chain, *(f"nomination:{one}" for one in nomination_ids)]
         senders = select(MessageRow.sender).where(IS_PENDING, MessageRow.receiver.in_(receivers)).correlate(None)
         awaited = or_(MessageRow.sender == chain, MessageRow.sender.in_(senders))

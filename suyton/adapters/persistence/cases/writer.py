@@ -62,7 +62,7 @@ class CaseWriter(Generic[CaseT]):
             take_message(self._session, self._head.chain, self._step.entry.key)
 
     def replace_step(self, step: Step[CaseT]) -> None:
-        """Replace the step to be written by one that this transaction has completed, as with a decision's number."""
+        """Replace the step to be written by a version that this transaction completed, such as by adding a number."""
         self._step = step
 
     def add_to_audit_entry(self, facts: Mapping[str, str]) -> None:

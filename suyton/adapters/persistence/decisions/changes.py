@@ -33,7 +33,11 @@ def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Dec
 
 
 def is_change_obsolete(session: Session, change: Decision) -> bool:
-    """Return whether a correction or cancellation is obsolete: its award changed or, since signing, its grant did."""
+    """Return whether a correction or cancellation can no longer be issued.
+
+    That is so if the award was already cancelled, the dossier was destroyed, or the grant changed after the
+    correction or cancellation was signed.
+    """
     if not change.refers_to or change.is_closed:
         return False
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
@@ -83,7 +87,7 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
 
 
 def check_undo_keeps_corrections(session: Session, before: Nomination, after: Nomination) -> None:
-    """Refuse an undo that would bring back a number or day that was corrected since."""
+    """Refuse an undo that would restore a decision number or date that has since been corrected."""
     if after.is_closed and after.decision_id and not before.decision_id:
         ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
         decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(ids)))

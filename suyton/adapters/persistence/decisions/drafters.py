@@ -25,7 +25,10 @@ def find_drafter(session: Session, chain: str) -> Author:
 
 
 def check_signer_is_not_drafter(session: Session, step: Step[Decision], before: Decision) -> None:
-    """Raise DrafterCannotSign if the drafter signs or is made signer; other acts pass, so it can be fixed."""
+    """Raise DrafterCannotSign if the drafter signs or is named as signer.
+
+    All other acts are allowed, so that a draft whose signer is its drafter can still be fixed.
+    """
     after, tag = step.state, step.entry.tag
     if tag in _SIGNER_TAGS or (tag == ENTRY_CORRECTED and after.signer_id != before.signer_id):
         check_not_drafted_by_signer(after, find_drafter(session, after.chain))

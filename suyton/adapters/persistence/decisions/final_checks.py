@@ -77,7 +77,7 @@ class FinalChecks(Queries):
     def map_findings(
         self, cases: Collection[Nomination], at: datetime, decisions: Collection[Decision] = ()
     ) -> dict[str, tuple[Finding, ...]]:
-        """Map each case's id to the findings against its award. Show them only to provincial staff."""
+        """Map each case's id to the final check's findings against its award. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
             checks = _add_conditions(session, read_final_checks(session, list(cases), decisions))
             signed = (one for one in decisions if one.stage in SIGNED_STAGES)
@@ -157,9 +157,9 @@ def _check_case(session: Session, case: Nomination, step: Progress, uses: Sequen
 
 
 def check_decision_step(session: Session, before: Decision | None, after: Decision) -> None:
-    """Check a decision when it is drafted, signed, numbered or issued, and when a cancellation is annulled.
+    """Run the final check when a decision is drafted, signed, numbered or issued, or a cancellation is annulled.
 
-    A paper that was signed by hand is never refused. What spoke against it is recorded with each award.
+    A decision that was signed by hand is never refused. The findings against it are recorded with each award.
     """
     stage_before = before.stage if before else DecisionStage.NEW
     if after.stage is stage_before:
@@ -215,7 +215,7 @@ def read_final_checks(
 ) -> list[FinalCheck]:
     """Load each case's final check: the nominee's records and conflicting cases, in a fixed number of queries.
 
-    Only the findings about conditions need the counts of a unit's honoured members; `check_may_reach` does not.
+    The counts of a unit's honoured members are needed only to recheck award conditions, not for `check_may_reach`.
     """
     if not cases:
         return []
@@ -281,7 +281,8 @@ def _list_people_named_twice(decisions: Collection[Decision], people: Mapping[st
 def _read_progress(session: Session, nomination_ids: Collection[str]) -> dict[str, tuple[Progress, str]]:
     """Map each nomination's id to its progress towards an award and its decision's number.
 
-    A nomination hears of its decision only after that is recorded, so the decision's stage counts.
+    The progress also uses the decision's stage, because a nomination is updated only after the decision's act is
+    recorded.
     """
     if not nomination_ids:
         return {}

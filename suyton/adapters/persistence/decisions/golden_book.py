@@ -70,7 +70,7 @@ def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str
 
 
 def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Decision, last: int) -> Sequence[int]:
-    """Choose numbers from the one that the clerk typed for the first name, or else after ``last``."""
+    """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last``."""
     typed = decision.standing[0].golden_number
     numbers = [*islice(_iter_free_numbers(session, series, typed or last + 1), decision.names)]
     if typed and numbers[0] != typed:
@@ -83,7 +83,7 @@ def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Dec
 def _choose_numbers_in_other_year(
     session: Session, series: NumberSeries, decision: Decision, last: int
 ) -> Sequence[int]:
-    """Reuse the certificates' old numbers if all are free and above ``last``."""
+    """Reuse the certificates' old numbers if all are free and above ``last``; otherwise take the next free ones."""
     old_numbers = [one.golden_number or position for position, one in enumerate(decision.standing, 1)]
     if min(old_numbers) > last and not _list_taken_numbers(session, series, last + 1).intersection(old_numbers):
         return old_numbers
@@ -110,7 +110,7 @@ def _lock_number_series(session: Session, series: NumberSeries) -> int:
 
 
 def _find_last_number_including_legacy(session: Session, series: NumberSeries, last: int) -> int:
-    """Return ``last``, or the highest unrecorded certificate number if that is higher.
+    """Return ``last``, or the highest golden-book number that an earlier version used without storing it.
 
     Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
     """

@@ -70,7 +70,7 @@ class PaperEntries(Queries):
 
 
 def _check_number_free(session: Session, decision: Decision) -> None:
-    """Raise NumberTaken if another decision has this number. For dry runs; a real entry fails when allocating it."""
+    """Raise NumberTaken if another decision has this number. Dry runs need this, since they allocate no number."""
     series = decision.province_id, get_decision_date(decision).year, decision.symbol
     given = session.get(NumberGivenRow, (*series, int(decision.number.partition("/")[0])))
     if given and given.decision_id != decision.id:
@@ -78,7 +78,10 @@ def _check_number_free(session: Session, decision: Decision) -> None:
 
 
 def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
-    """Check a paper entry, its correction or annulment, and return the step to record; others pass as is."""
+    """Check a step that enters, corrects or annuls a hand-signed decision, and return the step to record.
+
+    Any other step is returned unchanged.
+    """
     tag = step.entry.tag
     if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
         changes = list_changes_to_grants(session, before.refers_to or before.id)

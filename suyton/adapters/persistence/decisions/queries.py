@@ -94,7 +94,8 @@ def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> lis
 def _build_award_year_condition(year: int) -> ColumnElement[bool]:
     """Match the decisions on nominations of this award year, with their corrections and cancellations.
 
-    A decision to which no nomination points, such as a draft that was sent back, goes by the day it was drafted.
+    A decision that no nomination refers to, such as a draft that was sent back, matches if it was drafted in that
+    year.
     """
 
     def concerns(nominations: ColumnElement[bool]) -> ColumnElement[bool]:
@@ -122,7 +123,7 @@ class DecisionQueries(DatedQueries):
         return replace(redacted, issued_paper=self.with_past_day(None).get_decision(decision_id).issued_paper)
 
     def peek_next_decision_number(self, decision: Decision, year: int) -> str:
-        """Return the number that the decision will have, unless the clerk takes another."""
+        """Return the number that the decision will get, unless the records clerk chooses another."""
         series = NumberSeries(decision.province_id, year, decision.symbol)
         with self._transactions.open_read_session() as session:
             return format_decision_number(peek_next_number(session, series), series.symbol)
@@ -162,7 +163,7 @@ class DecisionQueries(DatedQueries):
         return page.map_items(lambda one: _redact_decision_for_reader(visibility, one))
 
     def map_prize_deductions(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
-        """Return, by nomination, what to deduct for these recipients' other titles of the same day."""
+        """Map nomination ids to the amount to deduct from their prize for the nominee's other titles of that day."""
         with self._transactions.open_read_session() as session:
             return map_prize_deductions(session, decisions, to_local_date(at))
 

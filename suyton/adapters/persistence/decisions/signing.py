@@ -361,7 +361,7 @@ class SigningBatches(Queries):
     """
 
     def begin_batch(self, batch: SigningBatch) -> bool:
-        """Store a new batch, or return False if begun; raise IdempotencyKeyReused if another has its id."""
+        """Store a new batch; return False if it exists. Raise IdempotencyKeyReused if a different batch has its id."""
         with self._transactions.open_write_session() as session:
             if not insert_if_absent(session, SigningBatchRow, **dataclass_to_columns(batch, SigningBatchRow)):
                 if not _require_batch(session, batch.id).is_same_request_as(batch):

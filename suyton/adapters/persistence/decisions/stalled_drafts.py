@@ -84,7 +84,7 @@ class UnsignedDrafts(Queries):
 
 
 def update_decision_tasks(session: Session, decision: Decision, at: datetime) -> None:
-    """Update a decision's tasks, and those of changes that the act may make obsolete."""
+    """Update a decision's tasks, and the tasks of pending corrections and cancellations that it may make obsolete."""
     _update_tasks_of_one_decision(session, decision, at)
     # An act on an unsigned draft overtakes nothing, so it need not lock the others.
     if decision.stage is not DecisionStage.IN_SIGNING or decision.annulled_entries:

@@ -113,7 +113,7 @@ class AuditLogOrder(Queries):
             return PublicPositions.load_from_database(session).to_public_position(last)
 
     def skip_positions_after_restore(self, last_published: int | None = None) -> None:
-        """Skip the public positions used before a restore: up to ``last_published``, or else a safe estimate."""
+        """Skip the public positions that were used before a restore, up to ``last_published`` or a safe estimate."""
         with self._transactions.open_write_session() as session:
             last = session.scalar(LAST_POSITION) or 0
             next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)

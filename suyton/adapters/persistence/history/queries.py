@@ -357,9 +357,10 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
 
 
 def _list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
-    """Build two conditions for an award year's entries: of nominations and rounds, and of all other cases.
+    """Build two alternative conditions that select the audit entries of an award year.
 
-    Any other entry goes by its date.
+    The first matches the year's nominations and rounds. The second matches their ballots, sittings and decisions,
+    and any unrelated entry that is dated in that year.
     """
     since, before = (datetime(one, 1, 1, tzinfo=HANOI) for one in (year, year + 1))
     dated = and_(
@@ -470,7 +471,10 @@ def _select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[st
 
 
 def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
-    """Match entries on a unit's or person's nominations, rounds, sittings and decisions, but not other units'."""
+    """Match the entries of a unit's or person's nominations, and of their rounds, sittings and decisions.
+
+    Entries that concern another unit are left out.
+    """
     unit_id, year = filters.cases_of or ("", 0)
     equal = (
         (NominationRow.unit_id, unit_id),

@@ -116,7 +116,10 @@ class TransparencyLog(Queries):
         )
 
     def sign_checkpoint_if_log_grew(self) -> Checkpoint | None:
-        """Return a checkpoint over all entries, signing one if needed, or the last one if the log was rewritten."""
+        """Return a checkpoint over all audit entries, signing a new one if the log has grown.
+
+        If the log was rewritten, return the last checkpoint instead. Return None without keys.
+        """
         if self._keys is None:
             return None
         size, last = self._order.assign_and_get_last_position(), self.find_last_checkpoint()
@@ -147,7 +150,10 @@ class TransparencyLog(Queries):
     # --- proofs ----------------------------------------------------------------------------------
 
     def proof(self, chain: str, sha256: str) -> Proof | None:
-        """Build the inclusion proof for the entry with this file hash, always from its first checkpoint, or None."""
+        """Build the inclusion proof for the entry with this file hash, from the first checkpoint that covers it.
+
+        Return None if there is no such entry or checkpoint, or the proof fails.
+        """
         self._order.assign_and_get_last_position()
         for placed in self.list_entries_with_positions([chain]):
             names_file = placed.sealed.entry.facts.get("sha256") == sha256
@@ -196,7 +202,7 @@ class TransparencyLog(Queries):
         return checkpoint
 
     def verify_against_checkpoints(self, external_checkpoints: Iterable[Checkpoint] = ()) -> Iterator[BrokenLink]:
-        """Yield mismatches between the audit log and the checkpoints, rereading all hashes and trusting no tile."""
+        """Yield mismatches between the audit log and the checkpoints, using the entries' hashes, not stored tiles."""
         if external_checkpoints := tuple(external_checkpoints):  # after a restore, their entries may await positions
             self._order.assign_and_get_last_position()
         tree, verified_size = StreamedTree(), 0

@@ -89,9 +89,9 @@ def find_broken_links(
 ) -> Iterator[BrokenLink]:
     """Yield the first broken link of each chain, in alphabetical order of chains.
 
-    Chains are found by their heads, entries, marks and subjects, so all four would have to be
-    deleted to hide one. The callback receives the number of chains verified after each batch.
-    Raises StoreUnavailable.
+    Chains are found through their heads, their entries, the heads recorded by earlier verifications, and their
+    cases, so all four would have to be deleted to hide one. The callback receives the number of chains verified
+    after each batch. Raises StoreUnavailable.
     """
     known = (select(row.chain) for row in (ChainRow, EntryRow, MarkRow))
     names = session.scalars(
@@ -213,7 +213,7 @@ def _verify_state_hash(chain: ChainData) -> BrokenLink | None:
 
 
 def _verify_revision_and_columns(chain: ChainData) -> BrokenLink | None:
-    """Check that a case's revision counts its entries, and that its columns match its state."""
+    """Check that a case's revision equals its number of audit entries, and that its columns match its state."""
     case_type = chain.name.partition(":")[0]
     if case_type not in CASE_TYPES:
         return None
@@ -274,7 +274,7 @@ def _verify_bloc_leaders(session: Session, chain: ChainData) -> BrokenLink | Non
 
 
 def _verify_substitutes(chain: ChainData) -> BrokenLink | None:
-    """Check that each substitute was recorded for that period, in an office of the absentee."""
+    """Check that the audit log records each substitute's period, and that the absent user has the delegated role."""
     own = {(one.role, one.scope_id) for one in chain.held if not one.in_place_of}
     entries = [chained.entry for chained in chain.entries]
     for one in chain.held:
@@ -312,7 +312,7 @@ def _verify_chain_documents(
 
 
 def _list_chain_documents(session: Session, chain: ChainData) -> Iterator[DocumentReference]:
-    """Yield a chain's documents, from hashed data only, so that none can be hidden unnoticed."""
+    """Yield a chain's documents, reading only data that is hashed, so that removing a reference is detected."""
     for chained in chain.entries:
         yield from chained.entry.attachments
     subject_type, _, subject = chain.name.partition(":")
@@ -395,7 +395,7 @@ def _verify_by_recounting(row: BallotRow, published: PublishedCount, counted: Se
 def _verify_casts_match_papers(
     entries: Sequence[SealedEntry], hashes: Sequence[str], location_text: str
 ) -> BrokenLink | None:
-    """Check that each cast names one encrypted paper, and that each such paper was cast."""
+    """Check that the audit entries of cast votes and the encrypted ballot papers match one to one."""
     remaining = set(hashes)
     for chained in entries:
         if chained.entry.tag == CAST_TAG:

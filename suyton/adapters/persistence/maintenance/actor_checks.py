@@ -125,7 +125,7 @@ def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
 
 
 def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
-    """Read the new parents and the mergers. An entry names its parent, so later corrections of that name are applied."""
+    """Read the changes of units' parents and the mergers, applying later spelling corrections to parents' names."""
     row, changes = EntryRow, list[UnitChange]()
     query = select(row.id, row.chain, row.tag, row.account_id, row.at, row.facts)
     for id_, chain, tag, account_id, at, facts in session.execute(

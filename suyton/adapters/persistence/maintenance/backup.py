@@ -71,7 +71,10 @@ def _is_listed_on_server(url: URL) -> bool:
 
 
 def create_database(database_url: str) -> None:
-    """Create a missing database, owned by the URL's role. Raises CannotStart with the SQL if it may not."""
+    """Create a missing database, owned by the URL's role.
+
+    If the role lacks the permission, raise CannotStart with the SQL that an administrator must run.
+    """
     url = parse_database_url(database_url)
     if _is_sqlite(url):
         Path(url.database or "").parent.mkdir(parents=True, exist_ok=True)
@@ -212,7 +215,7 @@ END_OWN_CONNECTIONS = text(
 
 
 def _drop_postgres_database(server_url: URL, name: str) -> None:
-    """Drop the database if it exists, although a pooler keeps its connections open."""
+    """Drop the database if it exists, even if a connection pooler still has connections to it."""
     with _connect_to_server(server_url) as server:
         # Not WITH (FORCE), which only a superuser may use while autovacuum works there.
         server.execute(END_OWN_CONNECTIONS, {"name": name})
@@ -255,7 +258,7 @@ def _connect_to_server(url: URL) -> Iterator[Connection]:
 
 
 def _open_sqlite_backup(file: Path) -> sqlite3.Connection:
-    """Open it as immutable: even a read-only connection would create files beside it."""
+    """Open a SQLite backup as immutable, since even a read-only connection would create files beside it."""
     return sqlite3.connect(f"{file.absolute().as_uri()}?immutable=1", uri=True)
 
 

@@ -106,7 +106,10 @@ class ConsistencyChecks(Queries):
         self._check_features = check_features
 
     def find_violations(self, settling: timedelta = SETTLING_TIME) -> Iterator[Violation]:
-        """Yield unaccepted violations. Cases with an act within ``settling`` are not compared with others."""
+        """Yield the violations that nobody has accepted.
+
+        A case whose last act is more recent than ``settling`` is not compared with other cases.
+        """
         seen = self._list_accepted_codes()
         for violation in self._run_all_checks(settling):
             if violation.code not in seen:
@@ -247,7 +250,10 @@ class WageTable:
 
 
 def read_wage_tables(session: Session) -> list[WageTable]:
-    """List all wage tables ever in force, oldest first; of packs stored together, keep the longest (newest)."""
+    """List all base-wage tables ever in force, oldest first.
+
+    Of rule packs that were stored at the same time, only the longest table is kept, since it is the newest.
+    """
     content = type_coerce(RulebookRow.content, JSON)
     query = select(RulebookRow.kept_at, content["base_wages"], content["prize_rounding"])
     adapter = get_type_adapter(tuple[BaseWage, ...])

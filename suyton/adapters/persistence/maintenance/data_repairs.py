@@ -107,10 +107,10 @@ class DataRepairs(Queries):
             append_audit_entry(session, head, replace(entry, reason=reason), NO_FILTER_KEYS)
 
     def _resync_decision_numbers(self, nomination_id: str, at: datetime) -> None:
-        """Copy the numbers and date of its grant and cancellation to a nomination.
+        """Copy the current numbers and date of a nomination's grant and cancellation decisions into the nomination.
 
-        This uses the same act as a corrected entry. A running workflow reads the new state before
-        its next write.
+        This records the same act as correcting a decision's paper entry does. A running workflow reads the new
+        state before its next write.
         """
         with self._transactions.open_write_session() as session:
             _lock_and_verify_chain(session, f"nomination:{nomination_id}")

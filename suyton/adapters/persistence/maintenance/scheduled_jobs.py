@@ -53,7 +53,7 @@ class ScheduledJobs(Queries):
         return self._find_first_value(select(func.max(BackupRow.taken_at)))
 
     def sync_notices(self, problem_codes: Iterable[str]) -> None:
-        """Give each province's administrators one notice for each problem, and delete those of past problems."""
+        """Give each province's administrators one notice per current problem, and delete notices of solved ones."""
         codes, now = set(problem_codes), datetime.now(UTC)
         is_ours = NoticeRow.subject == SERVICE_SUBJECT
         if not codes and not self._find_first_value(select(NoticeRow.id).where(is_ours)):

@@ -67,8 +67,8 @@ class SqlVerifications(Queries):
     ) -> Iterator[BrokenLink]:
         """Verify each chain, then the audit log as a whole, and yield the broken links.
 
-        The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. Without
-        such checkpoints, nothing is written.
+        The whole log is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``.
+        Nothing is written to the database unless ``checkpoints`` are given.
         """
         yield from self._queries.find_broken_audit_links(documents, on_progress)
         if earlier_hash and not self._marks.old_chain_heads_match_hash(earlier_hash):
@@ -82,7 +82,7 @@ class SqlVerifications(Queries):
         on_progress: Callable[[int], object] = int,
         checkpoints: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
-        """Yield the broken links, then mark the intact chains and sign a checkpoint."""
+        """Yield the broken links, then record the heads of the intact chains and sign a checkpoint."""
         broken = set()
         for link in self.find_broken_links(documents, earlier_hash, on_progress, checkpoints):
             broken.add(link.chain)
@@ -91,7 +91,7 @@ class SqlVerifications(Queries):
         self._log.sign_checkpoint_if_log_grew()
 
     def list_stale_columns(self) -> list[tuple[str, str]]:
-        """List the chain and column of each case whose list columns another version derived differently."""
+        """List (audit chain, column) for each case whose derived columns another version computed differently."""
         with self._transactions.open_read_session() as session:
             return list(find_stale_columns(session))
 
@@ -126,7 +126,7 @@ class SqlVerifications(Queries):
         return result
 
     def _delete_reappeared_files(self, documents: DocumentStore | None) -> Iterator[str]:
-        """Delete destroyed dossiers' files that have reappeared, as after a restore; yield those that remain."""
+        """Delete destroyed dossiers' files that have reappeared, as after a restore; yield those not deleted."""
         for chain, sha256 in self._list_rows(FILES_TO_DESTROY):
             if documents and documents.has(sha256):
                 try:

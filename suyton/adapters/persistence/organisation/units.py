@@ -273,7 +273,7 @@ def _select_members_of_other_blocs(plan: BlocYear) -> Select[str]:
 
 
 def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
-    """Copy a round's members and leaders to its bloc's year, from which rights and the next year are derived."""
+    """Copy a round's members and leaders to its bloc year, which determines permissions and the next year's plan."""
     plan, stage = describe_bloc_year(step.state), BlocYearStage.PLANNED.value
     head = lock_audit_chain(session, blocs.format_bloc_chain_name(plan.bloc_id))
     _store_bloc_year(session, plan)

@@ -67,7 +67,7 @@ def _compile_spans(element: spans, compiler: SQLCompiler, **options: Any) -> str
 
 @compiles(spans, "postgresql")
 def _compile_spans_as_range(element: spans, compiler: SQLCompiler, **options: Any) -> str:
-    """Compile to an indexable range test; for two bounds PostgreSQL would expect a quarter of all rows."""
+    """Compile to an indexable range test; with two comparisons PostgreSQL would estimate a quarter of all rows."""
     since, until, day = (compiler.process(one, **options) for one in element.clauses)
     return f"daterange({since}, {until}) @> {day}"
 

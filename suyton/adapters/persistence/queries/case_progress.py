@@ -89,13 +89,16 @@ class ProgressQueries(Queries):
             return case is not None and _is_count_due(session, case)
 
     def count_pending_effects(self, chain: str) -> int:
-        """Count a list's pending automatic acts: a due ballot count, and updates of its nominations unless many."""
+        """Count the automatic acts still pending for a round, sitting or decision.
+
+        These are a ballot count that is due, and the updates of its nominations, unless there are many of those.
+        """
         with self._transactions.open_read_session() as session:
             case = load_round_sitting_or_decision(session, chain)
             return _count_pending_effects(session, case) if case else 0
 
     def count_pending_effects_of_votes(self, ballot_id: str) -> int:
-        """Return `count_pending_effects` for a ballot's round or sitting, or 0 until everyone has voted."""
+        """Count the pending automatic acts of a ballot's round or sitting; return 0 until everyone has voted."""
         owners = self._fetch_rows(_FIND_OWNER_IF_ALL_VOTED, ballot=ballot_id)
         return sum(self.count_pending_effects(chain) for (chain,) in owners)
 

@@ -19,7 +19,11 @@ def _select_cases_using(files: set[str]) -> Select[str]:
 
 
 def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[Nomination]:
-    """Select cases with the same report or summary, from earlier years or other units not on the same proposal list."""
+    """Select the cases with the same report file or summary as this case.
+
+    Only cases of earlier years count, and cases of other units whose dossier does not share this case's proposal
+    list.
+    """
     row, other = NominationRow, aliased(NominationRow)
     matches = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):

@@ -51,7 +51,7 @@ def find_stale_columns(session: Session) -> Iterator[tuple[str, str]]:
 
 
 def backfill_stale_columns(transactions: Transactions) -> None:
-    """Derive the columns again wherever another version wrote, in small batches so as not to block users."""
+    """Recompute the derived columns of rows that another version wrote, in small batches so as not to block users."""
     for case_type in CASE_TYPES:
         last_id: str | None = ""
         while last_id is not None:
@@ -88,7 +88,7 @@ def parse_state(state_type: type, stored_json: object) -> Any:
 
 
 def _backfill_name_keys(transactions: Transactions) -> None:
-    """Mend the name keys of records that an earlier version added or renamed."""
+    """Recompute the name search keys of the records that an earlier version added or renamed."""
     row = SubjectRow
     with transactions.open_read_session() as session:
         records = session.execute(select(row.id, row.name, row.name_key, row.plain_name_key)).all()

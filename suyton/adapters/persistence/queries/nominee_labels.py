@@ -16,8 +16,8 @@ _POST = NominationRow.state["particulars", "post"].as_string()
 def read_nominee_labels(session: Session, labels: Mapping[str, str]) -> dict[str, str]:
     """Add workplace, post, year of birth or staff number where two nominees have the same label.
 
-    ``labels`` is by nomination id. Two nominations of one nominee stay as they are. Without equal labels, nothing is
-    read.
+    ``labels`` is keyed by nomination id. The labels of two nominations of the same nominee are left unchanged. No
+    query runs if all labels differ.
     """
     alike = [id_ for ids in group_namesakes(labels) for id_ in ids]
     if not alike:

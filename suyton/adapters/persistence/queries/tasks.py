@@ -116,10 +116,11 @@ def extract_case_type(subject: ColumnElement[str] | InstrumentedAttribute[str]) 
 
 
 def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:
-    """Match tasks or notices that name the actor, or name nobody and a role they hold.
+    """Match the tasks or notices that are addressed to the actor's account, or only to a role that the actor has.
 
-    What would be refused is no task yet: opening a sitting before its day, and adopting scores while a unit still has
-    time to enter its own. A former member of a bloc or the council has no task there, and one of the council no notices.
+    Tasks whose act would still be refused are left out: opening a sitting before its day, and adopting scores while
+    a unit still has time to enter its self-score. A former bloc member gets no tasks of the bloc, and a former
+    council member no tasks or notices of the council.
     """
     held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
@@ -160,7 +161,10 @@ def _select_ended_units(at: datetime) -> Select[str]:
 
 
 def _select_cases_of_own_rounds(unit_ids: Collection[str]) -> CompoundSelect[str]:
-    """Select the chains of these units' rounds and their nominations, where a parent unit's inherited role is void."""
+    """Select the audit chains of the rounds in which these units are members, and of those rounds' nominations.
+
+    A role that is inherited as a parent unit does not apply to these cases.
+    """
     round_id = cast(BlocMemberRow.year, String) + "." + BlocMemberRow.bloc_id
     is_own = BlocMemberRow.unit_id.in_(unit_ids)
     in_round = NominationRow.round_id.in_(select(round_id).where(is_own))

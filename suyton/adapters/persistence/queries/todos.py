@@ -105,7 +105,11 @@ class Todos(Queries):
         start: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
-        """List the user's tasks; by default exceptional achievements first, then by deadline, agency waits last."""
+        """List the user's tasks.
+
+        By default, exceptional achievements come first, then tasks by deadline, and tasks that await an agency's
+        answer come last.
+        """
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
         # Choose the page first, without joining the cases if possible: there may be thousands.

@@ -28,7 +28,10 @@ def _select_honours(unit_ids: Collection[str]) -> Select[str]:
 
 
 def list_records_with_possible_copies(session: Session, unit_ids: Collection[str]) -> set[str]:
-    """List the ids of records that may duplicate an award: linked ones, and those with several not all imported."""
+    """List the ids of the records that may contain a duplicate award.
+
+    These are linked records, and records with several awards of which at least one was not imported.
+    """
     is_confirmed = FactRow.standing == FactStanding.CONFIRMED
     mixed = (
         _select_honours(unit_ids)
@@ -40,7 +43,7 @@ def list_records_with_possible_copies(session: Session, unit_ids: Collection[str
 
 
 def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
-    """Read the last year of each record's awards as (record id, award's id or name, year), copies included."""
+    """Read (record id, award id or name, last year received) for each award on each record, duplicates included."""
     query = (
         _select_honours(unit_ids)
         .where(FactRow.standing.in_(VALID_HONOUR_STATUSES), FactRow.content["cancelled"].as_boolean().is_not(True))
@@ -52,7 +55,7 @@ def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[t
 def count_honoured_members(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> defaultdict[str, list[MemberHonours]]:
-    """Count the people of each unit who hold an award of a year, by their own records."""
+    """Count the people of each unit who received an award in a year, according to those people's records."""
     counted: defaultdict[str, list[MemberHonours]] = defaultdict(list)
     if not unit_ids:
         return counted
@@ -74,7 +77,7 @@ def count_honoured_members(
 def _count_surplus_holders(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> Counter[tuple[str, int, str]]:
-    """Count, by unit, year and award, the records that would be counted wrongly because their award is a duplicate."""
+    """Count, by unit, year and award, the records to subtract from a count because their award is a duplicate."""
     linked = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
     facts = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
     surplus = Counter[tuple[str, int, str]]()

@@ -37,7 +37,7 @@ class AwardFilter:
 
 class MostHonouredQueries(Queries):
     def list_most_honoured(self, filters: AwardFilter, limit: int) -> list[AwardCount]:
-        """List the people and collectives with the most awards. Others may have as many as the last one."""
+        """List the people and collectives with the most awards. The limit may cut off some who tie for last place."""
         units = filters.visible_to.record_unit_ids
         stored = select(FactRow.subject_id, func.count()).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
         stored = stored.where(

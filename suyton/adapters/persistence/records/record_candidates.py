@@ -16,9 +16,10 @@ from suyton.domain.record.linked_records import LinkedRecords
 
 
 class RecordCandidates:
-    """Records by unit, name and staff number. Add each new record, so that later rows of a list find it.
+    """An index of records by unit, name and staff number.
 
-    A unit's records include those of the units that were merged into it, which ``successors`` maps to it.
+    Add each newly created record, so that later rows of the spreadsheet find it. A unit's records include those of
+    the units that were merged into it; ``successors`` maps each merged unit to its successor.
     """
 
     def __init__(self, records: Iterable[Subject] = (), successors: Mapping[str, str] | None = None) -> None:
@@ -75,7 +76,7 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
 
 
 def _view_from_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:
-    """Yield a person's records at these units, relinked to skip those elsewhere, with the best known birth date."""
+    """Yield a person's records at these units, linked only to each other, with the most complete birth date."""
     birth, earlier_id = person.readable_by(unit_ids).birth, ""
     for record in reversed(person.records):
         if record.unit_id in unit_ids:

@@ -75,7 +75,7 @@ def map_person_ids(session: Session, subject_ids: Iterable[str]) -> dict[str, st
 
 
 def find_record_of_unit(session: Session, subject_id: str, unit_id: str) -> Subject | None:
-    """Find a record, unless it belongs neither to this unit nor to one that was merged into it."""
+    """Find a record that belongs to this unit or to a unit that was merged into it; otherwise return None."""
     row = session.execute(SELECT_SUBJECTS.where(SubjectRow.id == subject_id)).first()
     if row is None:
         return None

@@ -38,7 +38,7 @@ def read_subject_files(
     *,
     only_honours: bool = False,
 ) -> list[SubjectFile]:
-    """Read each subject's facts up to ``until``; none for a subject that is not stored or belongs to another unit."""
+    """Read each subject's facts up to ``until``. A subject that is not stored, or is another unit's, gets no facts."""
     stored = read_linked_records(session, (one.id for one in subjects))
     people = [_select_own_records(one, stored) for one in subjects]
     ids = {id_ for person in people for id_ in person.readable_by(reader_units).ids}

@@ -134,9 +134,9 @@ class SqlSubjectRecords(Queries):
     def list_subjects_once(
         self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool, with_moved: bool = True
     ) -> list[Subject]:
-        """List the stored records of these units by name. Of a person with several, only the newest is listed.
+        """List these units' stored records, sorted by name, with only the newest record of each person.
 
-        Without ``with_moved``, a person whose newest record is another unit's is left out.
+        Unless ``with_moved`` is set, a person whose newest record belongs to another unit is left out.
         """
         query = SELECT_SUBJECTS.where((SubjectRow.unit_id if with_people else SubjectRow.id).in_(unit_ids))
         with self._transactions.open_read_session() as session:
@@ -225,6 +225,7 @@ class SqlSubjectRecords(Queries):
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
 
     def carry(self, subject_id: str, unit_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Move a person to another unit, by linking their record to a record at that unit."""
         act = Act(key, actor, at, asked=hash_user_input(subject_id, unit_id))
         with self._transactions.open_write_session() as session:
             lock_people(session)
@@ -257,6 +258,7 @@ class SqlSubjectRecords(Queries):
             return _save_subject_step(session, linking.correct_record_details(file, details, act), head)
 
     def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Unlink a record from the earlier record to which it was joined."""
         act = Act(key, actor, at, reason, asked=hash_user_input(subject_id, reason))
         with self._transactions.open_write_session() as session:
             lock_people(session)
@@ -414,7 +416,7 @@ def read_eligibility_evidence(session: Session, query: EvidenceQuestion, reader_
 
 
 def _list_namesake_repeats(session: Session, nominee: Subject, query: EvidenceQuestion) -> set[Repeated]:
-    """List what a stored case would reward twice if one of its nominee's namesakes were the same person."""
+    """List what a stored nomination would reward twice if a namesake of its nominee were the same person."""
     stored = select(NominationRow.state).filter_by(id=query.nomination_id, award_id=query.award_id)
     case = session.scalar(stored) if query.once_only_award_id or query.achievement_id else None
     if case is None or not (namesakes := read_namesakes(session, [case], [nominee])[0]):

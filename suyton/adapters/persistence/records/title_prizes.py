@@ -21,7 +21,7 @@ from suyton.domain.rules.terms import AwardCategory
 
 
 def map_prize_deductions(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
-    """Return, by nomination, what to deduct for the other signed titles of these decisions' recipients."""
+    """Map nomination ids to the amount to deduct from their prize for the nominee's other signed titles."""
     others = _map_other_titles(session, decisions, day, SIGNED_STAGES)
     listed = (one for decision in decisions for one in decision.standing if one.nomination_id in others)
     return {one.nomination_id: SameDayPrizes.add_up(one, others[one.nomination_id]).deduction_vnd for one in listed}
@@ -30,7 +30,10 @@ def map_prize_deductions(session: Session, decisions: Collection[Decision], day:
 def read_same_day_prizes(
     session: Session, decision: Decision, stages: Collection[DecisionStage]
 ) -> dict[str, SameDayPrizes]:
-    """Add up, by nomination, the prize of a signed title and those of the nominee's other titles at these stages."""
+    """Map each nomination on a decision to the total of its prize and the nominee's other title prizes that day.
+
+    Only other decisions that are at one of ``stages`` count.
+    """
     others = _map_other_titles(session, [decision], get_decision_date(decision), stages) if decision.is_title else {}
     return {
         one.nomination_id: SameDayPrizes.add_up(one, others.get(one.nomination_id, ())) for one in decision.standing
@@ -51,7 +54,10 @@ def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dic
 
 
 def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str, str]:
-    """Map each nomination for a title to the title's id. A draft's `is_title` is set only with its prizes."""
+    """Map each nomination for a title to its award id.
+
+    A draft's `is_title` is not used, since it is set only when the prizes are calculated.
+    """
     row = NominationRow
     columns = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
     cases = [

@@ -78,7 +78,7 @@ class EntryRow(Base):
 
 
 def match_chains_and_tags(chains: Collection[str], tags: Collection[str]) -> ColumnElement[bool]:
-    """Match these chains' entries with these tags, without the index of tags: a common tag has years of entries."""
+    """Match these chains' entries with these tags, avoiding the tag index, in which a common tag has too many rows."""
     return EntryRow.chain.in_(chains) & EntryRow.tag.concat("").in_(tags)
 
 

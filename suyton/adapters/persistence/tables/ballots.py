@@ -33,7 +33,7 @@ class BallotRow(StateRow):
 
 
 class RollRow(Base):
-    """Who may vote, and whether they have; never how."""
+    """A voter on a ballot's voter list, and whether they have voted. Their choices are never stored here."""
 
     __tablename__ = "ballot_roll"
 

@@ -172,7 +172,7 @@ class NominationHistoryRow(NominationIndexColumns, Base):
 
 
 class CaseworkRow(Base):
-    """The officer last given a dossier; ``casework_filters.py`` says whether they still have it."""
+    """The officer last assigned to a dossier; ``casework_filters.py`` checks that the officer still serves."""
 
     __tablename__ = "casework"
 
@@ -205,7 +205,7 @@ class StateBeforeRow(Base):
 
 
 class ExcessRow(Base):
-    """A case that is over an allowance, with the one that it exceeds most; ``cases/excesses.py`` writes it."""
+    """A case that exceeds an allowance, with the allowance that it exceeds most; written by ``cases/excesses.py``."""
 
     __tablename__ = "excesses"
     __table_args__ = (Index(None, "year", "at"),)
@@ -340,7 +340,7 @@ class DecisionNumberRow(Base):
 
 
 class NumberGivenRow(Base):
-    """A number given to a decision, or a golden-book number, whose ``decision_id`` also holds the nomination."""
+    """An assigned decision number or golden-book number; for the latter, ``decision_id`` also names the nomination."""
 
     __tablename__ = "numbers_given"
 

@@ -33,7 +33,7 @@ class DocumentUseRow(Base):
 
 
 class SpreadsheetMappingRow(Base):
-    """How a unit or a province corrected the reading of one kind of list."""
+    """A unit's or province's saved corrections to how one kind of spreadsheet is parsed."""
 
     __tablename__ = "list_mappings"
 

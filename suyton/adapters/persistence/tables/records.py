@@ -73,10 +73,10 @@ class ClosedYearRow(Base):
 
 
 class ClaimedAchievementRow(Base):
-    """An achievement or initiative that a live case has claimed.
+    """An achievement or initiative that a live case has reserved.
 
-    The primary key limits it to one case. If several may share it, ``what`` also holds its key, and
-    ``key`` is the case's id.
+    The primary key allows one case per achievement. If several cases may share the achievement, its key is appended
+    to ``what``, and ``key`` contains the case's id instead.
     """
 
     __tablename__ = "uses"

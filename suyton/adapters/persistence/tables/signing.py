@@ -92,7 +92,7 @@ class SigningBatchItemRow(Base):
 
 
 class ReadDraftRow(Base):
-    """A paper that a user has opened on the signing page."""
+    """A draft decision that a user has opened on the signing page."""
 
     __tablename__ = "read_papers"
 

@@ -40,7 +40,10 @@ class Archive:
         return ElementTree.iterparse(self._open_xml(name), events)  # noqa: S314 (has no entities)
 
     def count_cells_per_row(self, name: str, row_end: bytes, *filled_cell_marks: bytes) -> Iterator[int]:
-        """Count without parsing, by the tags that common programs write. Other spellings are not counted."""
+        """Yield each row's number of filled cells by counting XML tags, without parsing.
+
+        Tags that are spelled differently from ``filled_cell_marks`` are not counted.
+        """
         for row in self.read(name).replace(b"<v></v>", b"").split(row_end):
             yield sum(map(row.count, filled_cell_marks))
 

@@ -85,7 +85,7 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
 
 
 def _read_styles(root: Element) -> dict[str, _Style]:
-    """Return the cell styles by their index. What a style refers to may be missing."""
+    """Return the cell styles by their index, using defaults for missing fonts and number formats."""
     formats = _BUILT_IN_FORMATS | {
         element.get("numFmtId", ""): element.get("formatCode", GENERAL)
         for element in root.iterfind("{*}numFmts/{*}numFmt")

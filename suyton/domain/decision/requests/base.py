@@ -1,4 +1,4 @@
-"""The base class of the acts on a decision, and what both ways of signing share."""
+"""The base class of the acts on a decision, and helpers for both digital signing and signing on paper."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

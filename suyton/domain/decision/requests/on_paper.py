@@ -116,8 +116,8 @@ class OnPaper(OnDecision):
 class IssueOnPaper(OnPaper):
     """The records clerk issues a decision that was signed by hand. The issued file is its scan.
 
-    The entry is refused if the draft has changed since the print named by `print_version`; without
-    one, since the print that the scan shows, or else the last one.
+    The act is refused if the draft has changed since it was printed. The draft is compared with the print named by
+    `print_version`, or else the print that the scan shows, or else the last print.
     """
 
     golden_number: int | None = None

@@ -20,7 +20,10 @@ def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
 
 
 def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
-    """Raise ConsentPaperWithdrawn if a consent form is reused after this person, or one that it covered, withdrew."""
+    """Raise ConsentPaperWithdrawn if a consent form is entered again after a withdrawal of consent.
+
+    The withdrawal may be by this person, or by anyone for whom the same form was entered before.
+    """
     name, given = consent.facts["person"], {paper.sha256 for paper in consent.attachments}
     entered_for: list[str] = []
     for one in earlier:

@@ -30,7 +30,7 @@ from suyton.domain.rules.terms import SubjectKind
 
 
 def build_exemplar_award(case: Nomination, decision: Decision | None, round_: BlocRound | None) -> ExemplarAward:
-    """Build an exemplar's award details, with score and rank only for the unit itself."""
+    """Build an exemplar's award details. Score and rank are included only if the unit itself was honoured."""
     award = ExemplarAward(
         case.named_award,
         case.year,

@@ -93,7 +93,7 @@ class WriteExemplar(OnExemplar):
 
 
 def _list_people_shown_in_exemplar(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
-    """List the people shown, always including an honoured person, and keep existing consents."""
+    """List the named people and, if the award went to a person, that person. Existing consents are kept."""
     honoured = [case.award.honoured_name] if case.award.names_a_person else []
     consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
     each = {canonicalize_name(name): name for name in (*honoured, *names)}

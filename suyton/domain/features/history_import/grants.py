@@ -97,7 +97,7 @@ class GrantReader:
         return bool(match_whole(_LETTERHEAD, words)) or all(map(self._is_understood, clauses))
 
     def is_doubtful_remark(self, text: str) -> bool:
-        """Return whether a remark says that an award is not granted yet, or mentions awards in unknown words."""
+        """Return whether a remark says that an award is not granted yet, or mentions an award but is not understood."""
         is_about_awards = find_all(_ABOUT_AWARDS, normalize_award_phrase(text))
         return not self.is_grant(text) if is_about_awards else says_not_yet_granted(text)
 
@@ -110,7 +110,7 @@ class GrantReader:
         return True
 
     def _skip_phrase(self, words: str) -> str:
-        """Remove the known phrase, the name or the purpose with which the words begin."""
+        """Remove one leading known phrase, proper name or statement of what the award was for."""
         if (rest := strip_start(self._known_names, words)) != words:
             return rest
         if match_start(_PURPOSE, words):

@@ -35,9 +35,10 @@ ONE_DECISION = " (1 QĐ)"
 
 
 def read_years(text: str, today: date) -> Reading:
-    """Read the years of an award as `2023` or `2021, 2022`. A school year counts for the year in which it ends.
+    """Parse the years of an award into `2023` or `2021, 2022`. A school year counts as the year in which it ends.
 
-    The day of a decision gives a guess. A longer period may mean one award or one in each year.
+    If the text is a decision's date, its year is only a guess; a date early in the year is not understood. A period
+    of more than two years is ambiguous: it may mean one award, or one award in each year.
     """
     if day := convert_to_day(get_value(read_day(text, date(FIRST_YEAR, 1, 1), today))):
         is_early = day.month <= _MONTHS_OF_LATE_DECISIONS
@@ -143,9 +144,9 @@ def _read_body(text: str) -> str:
 
 
 def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:
-    """Split a cell that is only about a decision into number, day and body. The body may also come first.
+    """Split a cell that describes only a decision into its number, date and deciding body, which may come first.
 
-    If the cell's column ``has_number``, a number needs neither a symbol nor the word “số”.
+    With ``has_number``, a plain number is accepted too, without a symbol or the word “số”.
     """
     decision = split_decision(text)
     number, before = decision.number, trim(decision.before)

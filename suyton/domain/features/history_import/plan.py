@@ -52,7 +52,7 @@ class HistoryRow:
 class Overlap:
     """The facts and closed years of a record that this import lists, but that an earlier import has already added.
 
-    If the earlier import is undone, it stays and belongs to this one.
+    If the earlier import is undone, these facts and years stay on the record and belong to this import.
     """
 
     facts: tuple[ListedFact, ...] = ()
@@ -140,7 +140,7 @@ def match_rows_to_records(
 
 
 def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates: Candidates) -> set[str]:
-    """Find the records that lack the birth or staff number by which the spreadsheet tells two people apart."""
+    """Find the records that match rows of several people, who differ in date of birth or staff number."""
     claims: defaultdict[str, list[SubjectIdentity]] = defaultdict(list)
     for identity in identities:
         match = match_identity(identity, candidates.list_for(identity))
@@ -188,7 +188,10 @@ class KnownFacts:
     """An index of one person's facts, used to skip a spreadsheet's duplicate or contradicting facts."""
 
     def __init__(self, recorded: Iterable[RecordedFact]) -> None:
-        """Index the valid facts and rejected imported ones. Omit an undone import's, which may be imported again."""
+        """Index the facts that count for eligibility, and the imported facts that do not count, such as rejected ones.
+
+        The facts of an undone import are left out, so that they can be imported again.
+        """
         self._known: defaultdict[Hashable, list[Fact]] = defaultdict(list)
         self._levels: dict[int, str] = {}
         for fact in recorded:
@@ -212,7 +215,7 @@ class KnownFacts:
         return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
 
     def link_known_initiatives(self, row: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
-        """Make the row's awards also use the person's known entries of the same initiatives, under other ids."""
+        """Add to the row's awards the ids under which the person's record already has the row's initiatives."""
         known = (one for fact in row if isinstance(fact, Initiative) for one in self._known.get(_build_key(fact), ()))
         if not (ids := {one.id for one in known if isinstance(one, Initiative)}):
             return row
@@ -261,8 +264,8 @@ def plan_history_import(
 ) -> HistoryPlan:
     """Plan what the rows add to their records.
 
-    ``recorded`` has the whole person's facts, by each record's id. ``person_ids`` maps the records of one person, such
-    as those before and after a move, to one id.
+    ``recorded`` maps each record's id to the facts on all records of that person. ``person_ids`` maps the records
+    of one person, such as those before and after a move, to one id.
     """
     plan = HistoryPlan()
     added_by_person: defaultdict[str, KnownFacts] = defaultdict(lambda: KnownFacts(()))
@@ -329,7 +332,7 @@ def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], year
 
 
 def find_complete_years(changes: Iterable[RecordChange]) -> range:
-    """Find the years for which an import's spreadsheet was complete. The changes of any one batch are enough."""
+    """Return the range of years that an import declares complete. The changes of any one batch are enough."""
     years = {
         year for one in changes for year in (*one.closed_years, *(one.overlap.closed_years if one.overlap else ()))
     }

@@ -361,7 +361,8 @@ class AnnulPaperVote(OnNomination):
 class JustifyExcess(OnNomination):
     """The standing body, or a unit that decides for itself, says why the case may go over an allowance.
 
-    It replaces an earlier reason. No reason helps against an allowance that refuses.
+    The new reason replaces an earlier one. An allowance that is set to refuse cannot be exceeded even with a
+    reason.
     """
 
     reason: Reason
@@ -375,5 +376,5 @@ class JustifyExcess(OnNomination):
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:
-        """Return whether the open case has a reason to replace. Whether it needs a first one depends on other cases."""
+        """Offer the act only on an open case that has a reason. The need for a first one depends on other cases."""
         return case.allowance_reason is not None and not case.is_closed

@@ -31,9 +31,9 @@ def _check_date_not_in_future(day: date, at: datetime) -> None:
 
 
 def _check_date_after_achievement(case: Nomination, day: date) -> None:
-    """Check that a decision is not older than what it rewards.
+    """Raise if a decision is dated before the award's year or before the achievement's first day.
 
-    It may be older than the nomination: a unit often enters both after its head has decided.
+    The decision may be older than the nomination: a unit often enters both after its head has decided.
     """
     if day.year < case.year:
         raise errors.DayBeforeAwardYear(day=day.isoformat(), year=case.year)

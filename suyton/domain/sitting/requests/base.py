@@ -25,7 +25,7 @@ class OnSitting(Request[Sitting]):
 
 
 class WithCurrentSeats(OnSitting):
-    """Base class of the acts that apply to the council's members of today, not to those at the convening."""
+    """Base class of the acts that first update the sitting's seats to the council's current members."""
 
     council: Annotated[Council | None, LookedUp] = field(default=None, kw_only=True)
     """None in older workflow histories."""

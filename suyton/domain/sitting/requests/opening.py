@@ -185,9 +185,8 @@ class RecordPresence(WithCurrentSeats):
 class CorrectPresence(OnSitting):
     """The office corrects the attendance during the vote, for a late arrival or a mistake.
 
-    Those present cast ballot papers. Members answer in writing the items that they miss, before
-    they come or after they leave. An opinion that the office entered for a member who then comes is
-    removed.
+    Those present cast ballot papers. A member gives a written opinion on the items missed before arriving or after
+    leaving. If a member arrives, any opinion that the office entered for them is removed.
     """
 
     present: tuple[str, ...]

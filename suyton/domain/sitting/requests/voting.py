@@ -265,10 +265,11 @@ class HoldSecondBallot(WithCurrentSeats):
 
 
 class EnterPaperCount(WithCurrentSeats):
-    """The office enters, from its minutes, the count of a vote that the council held on paper.
+    """The office enters, from the minutes, the count of a vote that the council held on paper.
 
-    It stands for the ballot that is due: on the agenda, or a second one. It counts once another account has confirmed
-    it; until then, entering it again corrects it. It never replaces a vote that is open here.
+    The paper vote takes the place of the next ballot: on the agenda, or a second ballot. The count takes effect
+    once another account confirms it; until then, entering a count again replaces it. It cannot replace a vote that
+    is open in this service.
     """
 
     held_at: datetime
@@ -326,7 +327,7 @@ class EnterPaperCount(WithCurrentSeats):
 
 
 class ConfirmPaperCount(OnSitting):
-    """A second person confirms that the pending count matches the minutes. It is checked again, and then counts."""
+    """A second person confirms that the paper count matches the minutes. The count is revalidated and takes effect."""
 
     ballot_id: str
     """The `ballot_id` of the pending entry in `paper_counts`."""

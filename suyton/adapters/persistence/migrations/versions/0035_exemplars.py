@@ -1,4 +1,4 @@
-"""Exemplary models."""
+"""Add the table of exemplary models."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Prints of drafts for signing by hand."""
+"""Store the versions of draft decisions that were printed for signing by hand."""
 
 import sqlalchemy as sa
 from alembic import op

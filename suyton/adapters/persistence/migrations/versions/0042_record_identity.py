@@ -1,4 +1,4 @@
-"""Records get a workplace, date of birth and staff number, and a key by which namesakes are found."""
+"""Add a workplace, date of birth and staff number to nominees' records, and a key for finding namesakes."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Workers record that the mail server cannot be used, for the API's health check."""
+"""Store the outages of the mail server that workers see, for the API's health check."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Lists show whether a nomination is for a school year. No earlier one is, so nothing is backfilled."""
+"""Add a column for whether a nomination is for a school year. No existing one is, so nothing is backfilled."""
 
 import sqlalchemy as sa
 from alembic import op

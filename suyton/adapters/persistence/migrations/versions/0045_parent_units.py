@@ -1,4 +1,4 @@
-"""Units can have a parent, and a nominee can belong to another unit than the one that proposes."""
+"""Store each unit's parent, and the home unit of a nominee whom another unit proposes."""
 
 import sqlalchemy as sa
 from alembic import op

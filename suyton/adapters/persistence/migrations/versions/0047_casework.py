@@ -1,4 +1,4 @@
-"""Dossiers get an officer, and summaries a hash by which copies are found."""
+"""Store each dossier's assigned officer, and a hash of its summary for finding copied summaries."""
 
 import sqlalchemy as sa
 from alembic import op

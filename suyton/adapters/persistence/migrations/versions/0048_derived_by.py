@@ -1,4 +1,4 @@
-"""Cases record which version derived their list columns, and the nightly check how many are stale."""
+"""Store which version derived each case's index columns, and how many stale ones the nightly check found."""
 
 import sqlalchemy as sa
 from alembic import op

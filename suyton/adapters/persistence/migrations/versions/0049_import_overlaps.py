@@ -1,4 +1,4 @@
-"""An import remembers what it skipped because an earlier import had added it."""
+"""Store the facts that an import skipped because an earlier import had added them."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Backups and the nightly check record their failures, so that administrators can be told."""
+"""Store the failures of backups and of the nightly check, so that administrators can be notified."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Store every revocation that was seen, so that it outlasts its list."""
+"""Store every certificate revocation that was seen, so that it is still known after its revocation list drops it."""
 
 import sqlalchemy as sa
 from alembic import op
