@@ -66,7 +66,7 @@ log = logging.getLogger("suyton.api")
 
 def install_exception_handlers(app: FastAPI) -> None:
     for kind in (errors.DomainError, ApiFault, RequestValidationError, HTTPException, *DATABASE_OUTAGES):
-        app.exception_handler(kind)(_answer_error)
+        app.exception_handler(kind)(_build_error_response_safely)
     app.user_middleware.append(Middleware(_GuardMiddleware))  # innermost, so that its answers get every header
 
     @app.exception_handler(Exception)
@@ -87,7 +87,7 @@ class _GuardMiddleware:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         app = self._app
         if scope["type"] == "http" and (error := _find_null_character(scope)):
-            app = await _answer_error(Request(scope, receive), error)
+            app = await _build_error_response_safely(Request(scope, receive), error)
         try:
             await app(scope, receive, send)
         except ExceptionGroup as group:
@@ -108,7 +108,7 @@ def _find_null_character(scope: Scope) -> Exception | None:
     return next((build_validation_error(NULL_CHARACTER_MESSAGE, "query", name) for name in names), None)
 
 
-async def _answer_error(request: Request, error: Exception) -> Response:
+async def _build_error_response_safely(request: Request, error: Exception) -> Response:
     """Build the response to an error, without ever raising.
 
     If a database lookup for the response fails, report that failure instead, because the original error could

@@ -147,7 +147,7 @@ class NomineeFinder:
         if candidature.record_unit_id not in self._readable_unit_ids:
             raise SubjectElsewhere(subject=candidature.subject_id)
         record = self._find_record(candidature.subject_id)
-        is_kept = record is not None and self._is_kept_by(record, candidature.record_unit_id)
+        is_kept = record is not None and self._record_belongs_to_unit(record, candidature.record_unit_id)
         name = candidature.subject_name or (record.name if record and is_kept else "")
         is_other_record = candidature.subject_id != self.unit_id and not candidature.home_unit_id
         if (
@@ -164,7 +164,7 @@ class NomineeFinder:
         completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
         return replace(completed, subject_name=candidature.subject_name or record.name)
 
-    def _is_kept_by(self, record: Subject, unit_id: str) -> bool:
+    def _record_belongs_to_unit(self, record: Subject, unit_id: str) -> bool:
         is_inherited = self._units.resolve_active_unit_id(record.unit_id, self._today) == unit_id
         return record.unit_id == unit_id or (is_inherited and record.id != record.unit_id)
 
@@ -192,7 +192,7 @@ class NomineeFinder:
         if unit_id in {"", self.unit_id}:
             return nominee
         name = self._units.get_history(unit_id).name_on(self._today)
-        placed = home_unit.place_at_home_unit(typed, unit_id, name, workplace, is_unit_itself=is_itself)
+        placed = home_unit.with_home_unit(typed, unit_id, name, workplace, is_unit_itself=is_itself)
         # Another unit is never a collective within this one, so proposing it is refused if it must propose itself.
         is_placed = typed.home_unit_id or is_itself or self._is_allowed(placed)
         return replace(nominee, candidature=placed) if is_placed else nominee

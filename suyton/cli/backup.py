@@ -142,7 +142,7 @@ def write_backup_folder(
         for name, url in stores.databases.items():
             copying.back_up_database(url, unfinished / name)
             if must_be_sound:
-                _check_copy_sound(unfinished / name)
+                _check_copy_not_corrupt(unfinished / name)
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
             damaged = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
@@ -154,7 +154,7 @@ def write_backup_folder(
     return backup_dir, damaged
 
 
-def _check_copy_sound(file: Path) -> None:
+def _check_copy_not_corrupt(file: Path) -> None:
     """Raise DatabaseDamaged for a corrupt page, which stops pg_dump but which SQLite copies silently."""
     try:
         if not copying.is_postgres_dump(file):

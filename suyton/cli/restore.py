@@ -71,7 +71,7 @@ def restore_backup(stores: Stores, folder: Path, options: RestoreOptions = Resto
             copying.check_no_connections(url)
         click.echo(f"Replaces {describe_main_database(stores)},\nby {source.read_description()}.")
         if not options.is_confirmed:
-            _require_yes("go_on", can_be_undone=not (filled and options.skip_saving))
+            _require_confirmation("go_on", can_be_undone=not (filled and options.skip_saving))
         saved = _save_current_data(replace(stores, databases=filled), options.save_to or source.path.parent, options)
         last_event = _read_last_event_position(filled[MAIN_DATABASE]) if MAIN_DATABASE in filled else None
         for url in missing:
@@ -94,7 +94,7 @@ def _check_backup(stores: Stores, source: BackupFolder, *, without_temporal: boo
         copying.check_backup_fits_database(source.path / name, url)
 
 
-def _require_yes(question: str, *, can_be_undone: bool = False) -> None:
+def _require_confirmation(question: str, *, can_be_undone: bool = False) -> None:
     """Ask the question, and raise CannotStart unless the answer is yes. No input counts as yes if ``can_be_undone``."""
     try:
         answer = input(f"{format_console_message(f'console.backup.{question}')} ").strip().lower()
@@ -112,7 +112,7 @@ def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -
     """Back up what is about to be replaced. If not all of it can be saved, go on only with the operator's consent."""
     if options.skip_saving or not current.databases:
         return None
-    saved, why = _try_saving(current, folder)
+    saved, why = _try_backing_up_current_data(current, folder)
     if saved:
         return saved
     damaged = {name: fault for name, url in current.databases.items() if (fault := _find_damage(url))}
@@ -123,17 +123,17 @@ def _save_current_data(current: Stores, folder: Path, options: RestoreOptions) -
     if len(current.databases) > 1 and MAIN_DATABASE in current.databases.keys() - damaged.keys():
         # The cause may lie in Temporal's data, and the database alone has every act.
         main_only = replace(current, databases={MAIN_DATABASE: current.databases[MAIN_DATABASE]})
-        saved, why_not_alone = _try_saving(main_only, folder)
+        saved, why_not_alone = _try_backing_up_current_data(main_only, folder)
         why = why or why_not_alone
     if why:
         click.echo(format_console_message("console.backup.cannot_save", folder=folder, why=why))
     if not options.is_interactive:
         raise CannotStart(cause="not_saved" if why else "damaged_not_saved")
-    _require_yes("go_on_unsaved" if why else "go_on_damaged")
+    _require_confirmation("go_on_unsaved" if why else "go_on_damaged")
     return saved
 
 
-def _try_saving(current: Stores, folder: Path) -> tuple[Path | None, str]:
+def _try_backing_up_current_data(current: Stores, folder: Path) -> tuple[Path | None, str]:
     """Back up the current data; return (folder, "") on success, or (None, reason) on failure."""
     try:
         saved, _ = write_backup_folder(current, folder, "-before-restore")

@@ -53,13 +53,13 @@ class RulePrinter:
 
     def format_provision(self, one: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
-        words = format_provision(self._wording, self._language, self._name_excepted_ground(one))
+        words = format_provision(self._wording, self._language, self._replace_excepted_ground_id_with_name(one))
         if one.key not in {"threshold", "quorum"}:
             return words
         share = Ratio.parse(dict(one.facts)["value"])
         return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
 
-    def _name_excepted_ground(self, allowance: Stated) -> Stated:
+    def _replace_excepted_ground_id_with_name(self, allowance: Stated) -> Stated:
         facts = dict(allowance.facts)
         if "except_ground" not in facts:
             return allowance

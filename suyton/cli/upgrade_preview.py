@@ -68,7 +68,7 @@ def _describe_cases(stored: StoredRuleUse, packs: RulePacks, by_province: Mappin
         if effect.changed:
             mark = "!" if effect.splits_sitting or effect.splits_decision else "·"
             yield f"{mark} {award_id}: {len(ids)} keep {old_id}. New ones get {new_id}, which differs in: {', '.join(effect.changed)}."
-            yield f"    {_describe_sharing('sitting', effect.splits_sitting)} {_describe_sharing('decision', effect.splits_decision)}"
+            yield f"    {_describe_whether_cases_can_share('sitting', effect.splits_sitting)} {_describe_whether_cases_can_share('decision', effect.splits_decision)}"
             yield from (f"    {one}" for one in ids)
     if equal := sum(len(ids) for (*_, effect), ids in groups.items() if not effect.changed):
         yield f"· {equal} keep an earlier edition with equal rules for their award, and can share a list with new ones."
@@ -107,7 +107,7 @@ def _describe_rounds(stored: StoredRuleUse) -> Iterator[str]:
                 yield from (f"    {one.id}" for one in cases)
 
 
-def _describe_sharing(noun: str, differing_rule: str) -> str:
+def _describe_whether_cases_can_share(noun: str, differing_rule: str) -> str:
     if differing_rule:
         return f"They need a {noun} of their own, because the rule `{differing_rule}` differs."
     return f"Old and new ones can share a {noun}."

@@ -7,7 +7,7 @@ from threading import Lock
 
 from suyton.adapters.persistence.database import Database
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo.conditions import prove_conditions
+from suyton.demo.conditions import record_facts_for_award_conditions
 from suyton.demo.phases import Phase
 from suyton.demo.player import StoryPlayer, format_time_from_now
 from suyton.demo.proposals import open_round_with_cross_checks
@@ -60,7 +60,7 @@ class DemoColleagues:
     def _perform_task(self, staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
         if task.act == "open_round":
             save_blocs_and_accounts(self._database, staff.province, datetime.now(UTC))
-            prove_conditions(staff.player, unit_id, award_id, staff.year)
+            record_facts_for_award_conditions(staff.player, unit_id, award_id, staff.year)
             open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
         else:
             _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))

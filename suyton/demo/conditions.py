@@ -11,7 +11,7 @@ ATTESTATIONS_BY_AWARD = {
 CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu minh họa, không có giá trị pháp lý.\n"
 
 
-def prove_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
+def record_facts_for_award_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
     """Have the unit declare the facts that its record lacks for the award, and the standing body confirm them."""
     path, unit = f"/subjects/{unit_id}", player.site.get_or_sign_in_user(unit_id)
     attestations = ATTESTATIONS_BY_AWARD[award_id]

@@ -151,10 +151,10 @@ class Season:
         handlers = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.list_open_tasks():
             act, name = task["act"], f"{task['act']} {task['subject']} {login}"
-            if act in handlers and not (skip_half and self._should_skip_alternate_task(act, name)):
+            if act in handlers and not (skip_half and self._should_skip_every_second_task(act, name)):
                 yield name, partial(handlers[act], self._staff, login, task)
 
-    def _should_skip_alternate_task(self, act: str, task_key: str) -> bool:
+    def _should_skip_every_second_task(self, act: str, task_key: str) -> bool:
         if task_key not in self._left:
             self._left[task_key] = self._seen[act] % 2 == 1
             self._seen[act] += 1

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo.conditions import prove_conditions
+from suyton.demo.conditions import record_facts_for_award_conditions
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
@@ -57,7 +57,7 @@ def _play_bloc_round(player: StoryPlayer, story: Story) -> None:
 def _play_council_sitting(player: StoryPlayer, story: Story, nominations: list[str]) -> Json:
     player.print_step_heading("council")
     for winner in story.article.outcomes:
-        prove_conditions(player, winner.unit_id, winner.award_id, story.round.year)
+        record_facts_for_award_conditions(player, winner.unit_id, winner.award_id, story.round.year)
     for nomination in nominations:
         council_story.pass_appraisal(player, nomination)
     sitting = council_story.convene_sitting(player, story.round.id, nominations)

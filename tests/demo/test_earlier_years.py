@@ -20,7 +20,7 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     today, rules = imported.case.started_at.date(), rulebooks.in_force("son-ha")
     year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.case_queries.list_units()]
     records = database.subject_records.read_records(
-        database.subject_records.list_subjects_once(units, with_people=True)
+        database.subject_records.list_distinct_subjects(units, with_people=True)
     )
     assert {record.known_years for record in records} == {frozenset(range(year - 10, year))}
     due = [*filter(ProspectFinder(year, rules.select_rulebook_for_year(year), today).list_prospects, records)]

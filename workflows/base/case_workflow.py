@@ -113,7 +113,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
         A repeated act gets its first receipt.
         """
-        with self._counting_as_pending():
+        with self._track_pending_act():
             try:
                 async with self._case.between_acts():
                     if receipt := self._case.receipts.get(act.key):
@@ -145,7 +145,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
         self._case.adopt(after)
 
     @contextmanager
-    def _counting_as_pending(self) -> Iterator[None]:
+    def _track_pending_act(self) -> Iterator[None]:
         self._pending_acts += 1
         try:
             yield

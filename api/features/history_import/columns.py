@@ -107,7 +107,7 @@ class HistoryFormat:
 
     # --- columns ---
 
-    def _map_labels(self, vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+    def _map_labels_to_codes(self, vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
         wording, languages, codes = self._setting.wording, self._setting.languages, list(codes)
         return {
             wording.get_label(language, vocabulary, code): code for language in languages for code in map(str, codes)
@@ -125,9 +125,9 @@ class HistoryFormat:
         workplace = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
         return [
             build_name_column(setting, NAME),
-            build_subject_kind_column(setting, self._map_labels("subject_kind", SubjectKind), NAME),
+            build_subject_kind_column(setting, self._map_labels_to_codes("subject_kind", SubjectKind), NAME),
             *list_personal_columns(setting, NAME),
-            build_honorific_column(setting, self._map_labels("honorific", Honorific), NAME),
+            build_honorific_column(setting, self._map_labels_to_codes("honorific", Honorific), NAME),
             Column(
                 "post",
                 self._heading("post"),
@@ -169,7 +169,7 @@ class HistoryFormat:
     def _list_fact_columns(self) -> list[Column]:
         year = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
         award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
-        ratings = self._map_labels("rating_level", RatingLevel)
+        ratings = self._map_labels_to_codes("rating_level", RatingLevel)
         levels = ratings | {level: level for level in ratings.values()}  # programs write the code
         return [
             Column(
@@ -198,7 +198,7 @@ class HistoryFormat:
             Column(
                 "kind",
                 self._heading("kind"),
-                choices=self._map_labels("commendation_kind", CommendationKind),
+                choices=self._map_labels_to_codes("commendation_kind", CommendationKind),
                 guess=history_phrases.guess_commendation_kind,
                 clues=Clues("loại hình", recognize=_recognize_no_cell, repeats=True),
                 shown_under="award",
@@ -231,7 +231,7 @@ class HistoryFormat:
             Column(
                 "scope",
                 self._heading("scope"),
-                choices=self._map_labels("initiative_scope", INITIATIVE_SCOPES),
+                choices=self._map_labels_to_codes("initiative_scope", INITIATIVE_SCOPES),
                 guess=history_phrases.guess_initiative_scope,
                 clues=Clues(
                     "phạm vi|cấp (sáng kiến|công nhận)",

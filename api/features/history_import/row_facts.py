@@ -31,8 +31,8 @@ from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
     guess_rating,
     read_decision_symbol,
+    says_no_award_or_rating,
     says_revoked,
-    says_there_is_none,
     split_decision,
     split_decision_cell,
     split_into_decisions,
@@ -74,7 +74,7 @@ def _split_where_an_award_follows(text: str, separators: str, *, splits_before_y
         )
         if is_own and (
             _mentions_award_or_rating(pieces[-1])
-            or (splits_before_year and says_there_is_none(trim(split_off_years(pieces[-1])[1])))
+            or (splits_before_year and says_no_award_or_rating(trim(split_off_years(pieces[-1])[1])))
         ):
             pieces.append(piece)
         else:
@@ -121,14 +121,14 @@ class RowFacts:
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
         """Parse the row into one `RowPart` per fact, and note on the row which texts were left out."""
         found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
-        found = self._copy_awards_to_ticked_years(found or self._take_award_of_group(slots))
+        found = self._copy_awards_to_ticked_years(found or self._inherit_award_from_group(slots))
         for name in DETAILS:
             for columns in dict.fromkeys(tuple(slot.details.get(name, ())) for slot, _ in found):
                 described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
                 found = self._add_detail(name, columns, described, found) if columns else found
         parts = [self._complete(slot, part) for slot, part in found]
         self._guess_one_award_per_decided_period(parts)
-        parts = self._apply_remarks(_attach_initiatives(parts))
+        parts = self._apply_remarks(_merge_ratings_and_initiatives(parts))
         self._row.left_out = tuple(self._left_out)
         if not parts and self._left_out:
             self._row.reason = "revoked" if self._is_revoked else "no_award"
@@ -154,7 +154,7 @@ class RowFacts:
             self._is_revoked = True
             return
         pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
-        parts = [(piece, part) for piece in pieces if (part := self._read_piece(slot, piece))]
+        parts = [(piece, part) for piece in pieces if (part := self._parse_cell_fragment(slot, piece))]
         # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
         is_reserved = any(
             map(says_not_yet_granted, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts))
@@ -165,15 +165,15 @@ class RowFacts:
             part.doubts = [text] if is_reserved and not is_asked_about else []
             yield part
 
-    def _take_award_of_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
+    def _inherit_award_from_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
         """Guess that a row whose only award column is empty has the award of its title or group row."""
         is_empty = len(slots) == 1 and slots[0].column not in self._texts and not slots[0].named
         return [(slots[0], RowPart({AWARD: ""}, guessed={AWARD}))] if is_empty and AWARD in self._row.inherited else []
 
-    def _read_piece(self, slot: Slot, piece: str) -> RowPart | None:
+    def _parse_cell_fragment(self, slot: Slot, piece: str) -> RowPart | None:
         """Read the part of a cell that is about one fact; return None for a remark."""
         if slot.kind == INITIATIVE:
-            if says_there_is_none(piece) and len(piece.split()) < 3:
+            if says_no_award_or_rating(piece) and len(piece.split()) < 3:
                 self._left_out.append(piece)
                 return None
             return RowPart({INITIATIVE: piece})
@@ -184,7 +184,7 @@ class RowFacts:
         if not rest and find_award_name(after):  # the decision comes first
             rest, body = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after)), ""
         is_revoked = says_revoked(piece) and self._heeds_revocations
-        if is_revoked or (says_there_is_none(rest) and not guess_rating(rest)):
+        if is_revoked or (says_no_award_or_rating(rest) and not guess_rating(rest)):
             self._left_out.append(trim(piece))
             self._is_revoked |= is_revoked
             return None
@@ -427,7 +427,7 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
     return f"{heading} {rest}" if match_start("hạng", normalize_heading_text(rest)) else heading + UNCLEAR_MARK + rest
 
 
-def _attach_initiatives(parts: list[RowPart]) -> list[RowPart]:
+def _merge_ratings_and_initiatives(parts: list[RowPart]) -> list[RowPart]:
     """Merge each part that has only a rating or an initiative into the first part of the same year that lacks one."""
     joined: list[RowPart] = []
     for part in sorted(parts, key=lambda one: not one.texts[AWARD]):

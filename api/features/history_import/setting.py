@@ -13,7 +13,7 @@ from suyton.domain.record.identity import strip_collective_words
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.text.office_phrases import is_job_title, is_unit_name
 from suyton.domain.text.phrases import match_start, normalize_phrase, split_at_first_separator
-from suyton.domain.text.readings import Read, Reading, get_value, read_as_guess
+from suyton.domain.text.readings import Read, Reading, get_value, guess_or_not_understood
 from suyton.domain.units.organisation import Province, get_responsible_province
 from suyton.wording import Language, Wording
 
@@ -81,7 +81,7 @@ class UnitFinder:
         if unit_id := self._ids.get(key) or self._ids.get(key.removesuffix("tỉnh")):
             return Read(unit_id)
         shortened = self._ids.get(f"{key}tỉnh", "") if len(name.split()) > 2 else ""
-        return read_as_guess(shortened or self._ids_without_accents.get(key, ""))
+        return guess_or_not_understood(shortened or self._ids_without_accents.get(key, ""))
 
     def find_unit(self, name: str) -> str:
         return get_value(self.read_unit(name))

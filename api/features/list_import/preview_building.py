@@ -164,7 +164,9 @@ class _Rows:
 
         def is_wanted(origin: Origin) -> bool:
             state, (_, row) = self.states[origin], self._rows[origin]
-            has_partly_skipped = row_filter.state is RowState.SKIPPED and (row.left_out or self._get_unused(origin))
+            has_partly_skipped = row_filter.state is RowState.SKIPPED and (
+                row.left_out or self._get_unused_texts(origin)
+            )
             if row_filter.state not in {None, state} and not has_partly_skipped:
                 return False
             names = (next(iter(entry.values.values()), "") for entry, _ in self._entries.get(origin, ()))
@@ -177,7 +179,7 @@ class _Rows:
         ticked = (origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows)
         return {*fitting[first : first + ROWS_PER_PAGE], *ticked}, pages
 
-    def _get_unused(self, origin: Origin) -> tuple[str, ...]:
+    def _get_unused_texts(self, origin: Origin) -> tuple[str, ...]:
         return next((entry.unused for entry, _ in self._entries.get(origin, ())), ())
 
     def list_questions(self, origins: Iterable[Origin]) -> Iterator[Question]:
@@ -195,14 +197,14 @@ class _Rows:
             text=_shorten(row.text),
             is_taken=table.should_import_row(row),
             reason=row.reason,
-            entries=[self._label_values(entry, result) for entry, result in entries],
+            entries=[self._map_fields_to_display_values(entry, result) for entry, result in entries],
             errors=list(self._list_error_texts(origin)),
             original_name=_shorten(entries[0][0].original_name) if entries else "",
             state=self.states[origin],
             questions=[questions.find_positions(entry, result) for entry, result in entries],
             notes=[result.note or (self._ctx.say("list.known") if result.is_known else "") for _, result in entries],
             cell_errors=self._describe_errors(origin),
-            left_out=[_shorten(text) for text in (*row.left_out, *self._get_unused(origin), *dropped) if text],
+            left_out=[_shorten(text) for text in (*row.left_out, *self._get_unused_texts(origin), *dropped) if text],
         )
 
     def _describe_errors(self, origin: Origin) -> list[str]:
@@ -219,7 +221,7 @@ class _Rows:
             for error in dict.fromkeys(self._errors[place])
         ]
 
-    def _label_values(self, entry: SpreadsheetEntry, result: RowResult) -> dict[str, str]:
+    def _map_fields_to_display_values(self, entry: SpreadsheetEntry, result: RowResult) -> dict[str, str]:
         asked = (one for one in result.questions if one.field in self._columns)
         values = entry.values | {
             one.field: "" if one.value == IGNORED else one.options.get(one.value, one.value) for one in asked

@@ -36,7 +36,7 @@ class SpreadsheetAllowances:
         return sorted(self.uses, key=lambda one: bool(self.list_taken_uses(one)))
 
     @property
-    def must_keep_order(self) -> bool:
+    def must_submit_in_order(self) -> bool:
         return any(map(self.list_taken_uses, self.uses))
 
     @property

@@ -517,5 +517,5 @@ async def _submit_proposals_in_background(
             ctx.actor, key, candidature, summary, dossier, allowance_reason=places.find_reason(case_id)
         )
 
-    await ctx.bulk_acts.start_bulk_act(many, propose, 1 if places.must_keep_order else MAX_CONCURRENT_CASES)
+    await ctx.bulk_acts.start_bulk_act(many, propose, 1 if places.must_submit_in_order else MAX_CONCURRENT_CASES)
     return many

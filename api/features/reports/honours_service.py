@@ -54,14 +54,14 @@ class HonourIndex:
         unrecorded = {
             id_: Subject(id_, SubjectKind.COLLECTIVE, name, id_, "") for id_, name in self._unit_names.items()
         }
-        stored = self._records.list_subjects_once(unit_ids, self._reader_units, with_people=with_people)
+        stored = self._records.list_distinct_subjects(unit_ids, self._reader_units, with_people=with_people)
         subjects = unrecorded | {one.id: one for one in stored}
         of_units = move_honours_to_successors([*self._read(subjects[one] for one in unit_ids)], units, today)
         self._units = {one.subject_id: group_awards_by_year(one, award_id) for one in of_units}
         self.last_years = {id_: one.last for id_, one in self._units.items()}
         """For each listed subject, the last year of the award; 0 for none."""
         if people := [one for one in stored if one.id != one.unit_id]:
-            self.last_years |= self._read_last_years(unit_ids, people)
+            self.last_years |= self._read_last_award_years(unit_ids, people)
         listed = (subjects[id_] for id_ in self.last_years)
         self._order = sorted(listed, key=lambda one: self._build_sort_key(one, self.last_years[one.id]))
 
@@ -85,7 +85,7 @@ class HonourIndex:
     def _build_sort_key(self, subject: Subject, last_year: int) -> tuple[int, str, str]:
         return last_year, vietnamese_sort_key(self._unit_names.get(subject.id, subject.name)), subject.id
 
-    def _read_last_years(self, unit_ids: Collection[str], people: Sequence[Subject]) -> dict[str, int]:
+    def _read_last_award_years(self, unit_ids: Collection[str], people: Sequence[Subject]) -> dict[str, int]:
         last_years = dict.fromkeys((one.id for one in people), 0)
         for id_, award, year in self._records.read_last_award_years(unit_ids):
             if id_ in last_years and self._award_id in {"", award, find_award_id(award, self._award_ids_by_name)}:

@@ -28,7 +28,7 @@ def list_nominable_subjects(
 ) -> list[Subject]:
     """List active units and their people, and the people whose ended unit has a successor."""
     successors = {one: units.resolve_active_unit_id(one, day) for one in unit_ids}
-    stored = database.subject_records.list_subjects_once(
+    stored = database.subject_records.list_distinct_subjects(
         unit_ids, visibility.record_unit_ids, with_people=with_people, with_moved=False
     )
     return [

@@ -38,7 +38,7 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE
-from suyton.domain.nomination.summary import UnclearPass
+from suyton.domain.nomination.summary import PassWithUnprovenConditions
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.base.ids import build_update_id
@@ -227,7 +227,7 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
         return ChosenCase(case, refusal=ctx.format_domain_error(refusal))
     is_unclear = judgement.verdict.answer is Answer.CANNOT_TELL
     left = list_decisive_findings(judgement.verdict, Answer.CANNOT_TELL) if is_unclear else ()
-    needed = UnclearPass(tuple(dict.fromkeys(code for one in left for code in one.would_change)), "", "")
+    needed = PassWithUnprovenConditions(tuple(dict.fromkeys(code for one in left for code in one.would_change)), "", "")
     return ChosenCase(case, len(left), ctx.format_unclear_conditions(needed) if left else "")
 
 

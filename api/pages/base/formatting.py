@@ -33,7 +33,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.names import is_cluster_name
 from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
+from suyton.domain.nomination.summary import CaseSummary, PassWithUnprovenConditions, VoteResult
 from suyton.domain.person import Office, Person, parse_role_and_scope
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.allowance import Allowance
@@ -386,7 +386,7 @@ class PageFormatter:
     def format_vote(self, vote: VoteResult) -> str:
         return summary_text.format_vote(self.container.wording, self.language, vote)
 
-    def format_unclear_conditions(self, unclear: UnclearPass) -> str:
+    def format_unclear_conditions(self, unclear: PassWithUnprovenConditions) -> str:
         return summary_text.format_unclear_conditions(self.container.wording, self.language, unclear)
 
     def format_vote_percentage(self, line: LineMinutes) -> str:
@@ -438,7 +438,7 @@ class PageFormatter:
                 ("vice_chairs", "committee", OPEN_DOSSIERS_FACT), make_list_formatter(self.resolve_id_to_name)
             ),
             "open_questions": lambda value: self.format_unclear_conditions(
-                UnclearPass(tuple(value.split(", ")), "", "")
+                PassWithUnprovenConditions(tuple(value.split(", ")), "", "")
             ),
             "changed_texts": make_list_formatter(partial(self.get_label, "changed_text")),
             UNMET_CONDITIONS_FACT: lambda value: " ".join(

@@ -148,15 +148,17 @@ class NominationView:
     @cached_property
     def earlier_attempt(self) -> Nomination | None:
         """The cancelled nomination that this one replaces, if any."""
-        earlier = self._find_attempt(build_adjacent_attempt_ids(self.nomination.id)[0])
+        earlier = self._find_visible_nomination(build_adjacent_attempt_ids(self.nomination.id)[0])
         return earlier if earlier and allows_new_attempt(earlier) else None
 
     @cached_property
     def later_attempt(self) -> Nomination | None:
         case = self.nomination
-        return self._find_attempt(build_adjacent_attempt_ids(case.id)[1]) if allows_new_attempt(case) else None
+        return (
+            self._find_visible_nomination(build_adjacent_attempt_ids(case.id)[1]) if allows_new_attempt(case) else None
+        )
 
-    def _find_attempt(self, nomination_id: str) -> Nomination | None:
+    def _find_visible_nomination(self, nomination_id: str) -> Nomination | None:
         with suppress(Unknown):
             if nomination_id:
                 return get_visible_nomination(self._queries, self._ctx.visibility, nomination_id, self._ctx.on)
@@ -278,17 +280,19 @@ class NominationView:
         Awards and initiatives are left out: they need their decision's details, so they are entered on the
         nominee's record.
         """
-        for code in self._list_needed_codes(finding):
+        for code in self._list_missing_fact_codes(finding):
             kind, parts = parse_needed_fact_code(code)
             if (
                 kind in {FactKind.ATTESTATION, FactKind.RATING, FactKind.SHARE, FactKind.MEMBER_HONOURS}
-                and code not in self._entered_facts
+                and code not in self._recorded_facts_by_code
             ):
                 yield kind, parts, code
 
     def list_entered_facts(self, finding: FindingShown) -> list[RecordedFact]:
         """List the facts on record that leave a condition unproven: they are unconfirmed, or contradict each other."""
-        return [one for code in self._list_needed_codes(finding) for one in self._entered_facts.get(code, ())]
+        return [
+            one for code in self._list_missing_fact_codes(finding) for one in self._recorded_facts_by_code.get(code, ())
+        ]
 
     @property
     def facts_to_settle(self) -> dict[str, tuple[str, dict[str, str]]]:
@@ -310,14 +314,14 @@ class NominationView:
             and not any(fact.standing is FactStanding.DECLARED for fact in self.list_entered_facts(one))
         ]
 
-    def _list_needed_codes(self, finding: FindingShown) -> tuple[str, ...]:
+    def _list_missing_fact_codes(self, finding: FindingShown) -> tuple[str, ...]:
         if not (self._judgement and self.eligibility and is_appraising(self._ctx, self.nomination)):
             return ()
         judged = self._judgement.verdict.findings[self.eligibility.findings.index(finding)]
         return judged.would_change if judged.answer is Answer.CANNOT_TELL else ()
 
     @cached_property
-    def _entered_facts(self) -> Mapping[str, Sequence[RecordedFact]]:
+    def _recorded_facts_by_code(self) -> Mapping[str, Sequence[RecordedFact]]:
         facts = load_nominee_facts(self._ctx, self.nomination)
         live = (one for one in facts if one.standing in {FactStanding.DECLARED, FactStanding.CONFIRMED})
         return group_by(live, lambda one: build_fact_code(one.content))

@@ -25,7 +25,7 @@ def list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nominat
 def describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[str]:
     return [
         ctx.say("page.round.open_dossier", unit=one.unit_name, award=one.award_id, until=one.clock.due_at)
-        for one in _list_open(ctx, round_, nominations)
+        for one in _list_returned_dossiers(ctx, round_, nominations)
     ]
 
 
@@ -33,11 +33,13 @@ def require_reason_to_skip_open_dossiers(ctx: PageContext, round_id: str, reques
     """Raise FormError if a vote would leave out returned dossiers without a reason. The JSON API requires none."""
     if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
         round_ = ctx.get_visible_round(round_id)
-        if _list_open(ctx, round_, list_round_nominations(ctx, round_)):
+        if _list_returned_dossiers(ctx, round_, list_round_nominations(ctx, round_)):
             raise FormError("missing", "reason")
 
 
-def _list_open(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
+def _list_returned_dossiers(
+    ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]
+) -> tuple[Nomination, ...]:
     rulebook = find_rulebook(ctx.container.rulebooks, round_)
     if rulebook is None or round_.stage is not RoundStage.ADOPTED:
         return ()

@@ -155,10 +155,10 @@ class RequestEnricher:
 
     def _enrich_answer(self, act: SentAct, request: AnswerConsultation | AnswerComplaint) -> Request[Any]:
         if isinstance(request, AnswerComplaint):
-            return self._add_need_of_appraisal(act, request)
+            return self._add_needs_appraisal_flag(act, request)
         return self._add_earlier_uses_of_scan(request)
 
-    def _add_need_of_appraisal(self, act: SentAct, request: AnswerComplaint) -> AnswerComplaint:
+    def _add_needs_appraisal_flag(self, act: SentAct, request: AnswerComplaint) -> AnswerComplaint:
         case = self.sender.load_case(act)
         try:
             step = request.validate_and_apply(case, request.to_act(act.id, datetime.now(UTC)), self.rulebooks.of(case))

@@ -8,7 +8,13 @@ from api.services.queries.finding_text import format_finding, format_what_would_
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.calendar import to_local_date
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.summary import AwardGrant, CaseSummary, LaterDecision, UnclearPass, VoteResult
+from suyton.domain.nomination.summary import (
+    AwardGrant,
+    CaseSummary,
+    LaterDecision,
+    PassWithUnprovenConditions,
+    VoteResult,
+)
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.terms import Station
@@ -119,7 +125,7 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     return " · ".join(parts)
 
 
-def format_unclear_conditions(wording: Wording, language: Language, unclear: UnclearPass) -> str:
+def format_unclear_conditions(wording: Wording, language: Language, unclear: PassWithUnprovenConditions) -> str:
     needed = [(code, *parse_needed_fact_code(code)) for code in unclear.needed_facts]
     # A confirmation paper is only a way to prove the conditions that stand beside it.
     names = (

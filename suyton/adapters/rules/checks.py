@@ -112,7 +112,7 @@ def check_pack_complete(pack: Pack) -> None:
         for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BALLOT_TABLES for name in REQUIRED_BALLOT_KEYS)):
             if find_award_provision(pack, award.id, key) is None:
                 _raise_missing_provision(pack, f"award.{award.id}.{key}", "a table with value and citation")
-        _check_province_may_decide(pack, award)
+        _check_province_award_overrides(pack, award)
         _check_award_routes(pack, award.id)
         _check_no_council_recusal(pack, award.id)
         for body in BALLOT_TABLES:
@@ -127,7 +127,7 @@ NAMED_BY_PROVINCE = ("commemorative_medal",)
 """The State's awards that each province names (Law 06/2022/QH15 Art. 71.2)."""
 
 
-def _check_province_may_decide(pack: Pack, award: AwardName) -> None:
+def _check_province_award_overrides(pack: Pack, award: AwardName) -> None:
     """Check that a province renames only its medal and retires only its own awards.
 
     Also check that none of its own awards is decided by a higher level.

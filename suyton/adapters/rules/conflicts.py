@@ -81,13 +81,13 @@ def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_d
     closing = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
     if last_day.years_later > MAX_YEARS_LATER:
         yield {"variant": "late_last_day", "years": str(last_day.years_later)}
-    elif _is_too_early(rulebook, path, last_day):
+    elif _is_deadline_too_early(rulebook, path, last_day):
         yield {"variant": "early_last_day", "day": format_day(last_day)}
     elif is_own and isinstance(closing, CutOff) and last_day.years_later and order(last_day) > order(closing):
         yield {"variant": "after_closing", "day": format_day(last_day), "closing": format_day(closing)}
 
 
-def _is_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
+def _is_deadline_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
     """Return whether a submission deadline is too early for the year to be assessed.
 
     A province's own awards that do not begin in a bloc are exempt.
@@ -114,7 +114,7 @@ def _list_blocs(path: str, value: object) -> tuple[str, ...]:
 
 
 def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iterator[Facts]:
-    if not award.is_retired and not _counts_some_case(award, allowance):
+    if not award.is_retired and not _applies_to_any_case(award, allowance):
         yield {"variant": "counts_nothing", "per": allowance.per}
         return
     for name in _BALLOTS_BY_SCOPE.get(allowance.per, ()):
@@ -151,7 +151,7 @@ def _check_ballot_reaches_allowance(pack: Pack, award: AwardRule, allowance: All
         yield facts | {"variant": "too_few_marks", "marks": ballot.choose_at_most}
 
 
-def _counts_some_case(award: AwardRule, allowance: Allowance) -> bool:
+def _applies_to_any_case(award: AwardRule, allowance: Allowance) -> bool:
     """Return whether the allowance applies to at least one of the award's routes and kinds of nominee."""
     stations = _STATIONS_BY_SCOPE.get(allowance.per)
     kinds = [CommendationKind.MOVEMENT] if allowance.per is AllowanceScope.MOVEMENT else list(CommendationKind)

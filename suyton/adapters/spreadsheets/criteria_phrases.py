@@ -37,7 +37,7 @@ _KINDS = {
 _BEFORE_KIND = r"((phan|muc|nhom|cac|nhung|noi dung|tieu chi|truong hop|duoc|bi|xet)( [ivx\d]+)?\W+)*"
 
 
-def list_announced_kinds(name: str, *, is_part: bool) -> list[str]:
+def list_criterion_kinds_in_name(name: str, *, is_part: bool) -> list[str]:
     """List the criterion kinds, such as deduction, that a name like “Các trường hợp bị trừ điểm” states.
 
     Unless ``is_part``, the kind must begin the name or be alone in brackets, since the rest of a criterion's name

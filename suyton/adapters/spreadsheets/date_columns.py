@@ -13,13 +13,13 @@ from suyton.domain.text.written_dates import (
     DayOrder,
     append_day_order,
     decide_day_order,
-    has_two_meanings,
+    is_day_order_ambiguous,
     split_day_and_month,
     swap_day_and_month,
 )
 
 
-def decide_shown_order(cells: Iterable[Cell]) -> DayOrder | None:
+def infer_displayed_day_order(cells: Iterable[Cell]) -> DayOrder | None:
     """Infer whether day or month comes first, from the dates typed as text or displayed with the month first."""
     return decide_day_order(
         swap_day_and_month(cell.text) if cell.date_style else cell.text.strip()
@@ -32,7 +32,7 @@ class DateColumn:
     """Reads the dates of one column. `question` is set if the column could be read in two ways."""
 
     def __init__(self, heading: str, cells: Sequence[Cell], order_of_file: DayOrder | None, answers: Answers) -> None:
-        own_order = decide_shown_order(cells)
+        own_order = infer_displayed_day_order(cells)
         self._order = (order_of_file or DayOrder.DAY_FIRST) if own_order is None else own_order
         self._is_swapped = self._list_doubtful_styles(cells)
         doubtful = [cell for cell in cells if self.depends_on_order(cell)]
@@ -48,7 +48,7 @@ class DateColumn:
         styles = {DateStyle.NO_DATE: False}
         if self._order is not DayOrder.MONTH_FIRST:
             styles[DateStyle.MONTH_FIRST] = True
-        typed_order = decide_shown_order(cell for cell in cells if not cell.date_style)
+        typed_order = infer_displayed_day_order(cell for cell in cells if not cell.date_style)
         has_late_day = decide_day_order(cell.text for cell in cells if cell.date_style is DateStyle.LOCAL) is not None
         if not has_late_day:
             styles[DateStyle.LOCAL] = typed_order not in {None, DayOrder.MONTH_FIRST}
@@ -63,7 +63,7 @@ class DateColumn:
         return Question.about_layout(DAY_ORDER, text, answer, guess, first=str(first), second=str(second))
 
     def depends_on_order(self, cell: Cell) -> bool:
-        return cell.date_style in self._is_swapped and has_two_meanings(cell.text.strip())
+        return cell.date_style in self._is_swapped and is_day_order_ambiguous(cell.text.strip())
 
     def _show(self, cell: Cell, text: str) -> str:
         """Return a date's text as the author saw it, swapping day and month if the cell's style displays them so."""

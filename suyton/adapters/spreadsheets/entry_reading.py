@@ -12,7 +12,7 @@ from typing import BinaryIO, assert_never
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
-from suyton.adapters.spreadsheets.date_columns import DateColumn, decide_shown_order
+from suyton.adapters.spreadsheets.date_columns import DateColumn, infer_displayed_day_order
 from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
@@ -91,14 +91,14 @@ def _build_date_columns(
         return {c: [row[c] for row in rows if c in row] for c, name in table.columns.items() if name in fields}
 
     cells = list(map(collect_cells, tables))
-    order = decide_shown_order(cell for own in cells for column in own.values() for cell in column)
+    order = infer_displayed_day_order(cell for own in cells for column in own.values() for cell in column)
     return [
         {c: DateColumn(" ".join(table.header.texts.get(c, ())), own[c], order, mapping.answers) for c in own}
         for table, own in zip(tables, cells, strict=True)
     ]
 
 
-class _RepeatedValues:
+class _RepeatedValueSplitter:
     """Divides a row by the values of one field, as when a person is proposed for two awards."""
 
     def __init__(self, table: Table, column: Column, heading: Heading) -> None:
@@ -138,7 +138,7 @@ class _TableReader:
         self._splitter = (
             spreadsheet_format.build_splitter(table)
             if spreadsheet_format.build_splitter
-            else repeated and _RepeatedValues(table, repeated, builder.headings[repeated.id])
+            else repeated and _RepeatedValueSplitter(table, repeated, builder.headings[repeated.id])
         )
         self._split_fields = self._splitter.fields if self._splitter else ()
         doubtful = (table.columns.get(c) for c in table.header.doubtful if table.mapping.get_field(c) is None)

@@ -17,7 +17,7 @@ from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_re
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.criteria_phrases import (
     are_alternative_grades,
-    list_announced_kinds,
+    list_criterion_kinds_in_name,
     read_points_in_name,
     read_signed_points,
 )
@@ -144,7 +144,7 @@ class _Line:
     def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
         """Convert the row to a criterion. If the points' sign contradicts the stated kind, keep both as typed."""
         stated = self.typed.kind if "kind" in self.filled else ""
-        if stated and self.signed_kind and list_announced_kinds(stated, is_part=True) != [self.signed_kind]:
+        if stated and self.signed_kind and list_criterion_kinds_in_name(stated, is_part=True) != [self.signed_kind]:
             sign = "-" if self.signed_kind == CriterionKind.DEDUCTION else ""
             return replace(self.typed, maximum=sign + self.typed.maximum)
         return replace(self.typed, kind=self.signed_kind or stated or default_kind)
@@ -178,12 +178,12 @@ def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScore
 
 def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) -> Decimal:
     """Return the points of the part that lists the bonuses, or else the sum of all bonuses."""
-    bonuses = (row for row in rows if CriterionKind.BONUS in list_announced_kinds(row.kind, is_part=True))
+    bonuses = (row for row in rows if CriterionKind.BONUS in list_criterion_kinds_in_name(row.kind, is_part=True))
     total = sum((parse_points(row.maximum) or Decimal(0) for row in bonuses), Decimal(0))
     limit = sum(
         line.points or read_points_in_name(line.typed.name)
         for line, _ in _group_rows_under_top_level(lines)
-        if list_announced_kinds(line.typed.name, is_part=True) == [CriterionKind.BONUS]
+        if list_criterion_kinds_in_name(line.typed.name, is_part=True) == [CriterionKind.BONUS]
     )
     return min(total, Decimal(limit)) if limit else total
 
@@ -269,7 +269,7 @@ def _find_points_in_other_column(table: Table, row: SheetRow) -> tuple[int, str]
     """Return the column, such as “Điểm trừ”, that has the points of a row without a maximum, and its kind."""
     if _map_fields_to_first_column(table)["maximum"] not in row.cells:
         for column in sorted(row.cells.keys() - table.columns.keys()):
-            kinds = list_announced_kinds(" ".join(table.header.texts.get(column, ())), is_part=True)
+            kinds = list_criterion_kinds_in_name(" ".join(table.header.texts.get(column, ())), is_part=True)
             if len(kinds) == 1:
                 return column, kinds[0]
     return 0, ""
@@ -309,7 +309,9 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
     """Flatten the lines under ``parent`` into criteria and skipped rows."""
     for position, (line, children) in enumerate(_group_rows_under_top_level(lines), start=1):
         is_part = line.level < _PART_LEVELS
-        kinds = list_announced_kinds(line.typed.name, is_part=is_part or any(child.points for child in children))
+        kinds = list_criterion_kinds_in_name(
+            line.typed.name, is_part=is_part or any(child.points for child in children)
+        )
         typed = line.to_criterion(kinds[0] if len(kinds) == 1 else parent.kind)
         own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
         typed = replace(

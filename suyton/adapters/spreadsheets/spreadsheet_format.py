@@ -11,7 +11,7 @@ from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMap
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
 from suyton.domain.names import fold_for_search
-from suyton.domain.text.readings import Empty, Read, Reading, read_as_guess
+from suyton.domain.text.readings import Empty, Read, Reading, guess_or_not_understood
 from suyton.domain.text.short_forms import canonicalize_award_name, index_name_variants
 
 REMARK, NO_NAME, DAY_ORDER = "remark", "no_name", "day_order"
@@ -111,7 +111,7 @@ class Column:
         plain = (
             self._codes_without_accents.get(fold_for_search(canonicalize_award_name(text))) if text.isascii() else ""
         )
-        return read_as_guess(plain or (self.guess(text) if self.guess and UNCLEAR_MARK not in text else ""))
+        return guess_or_not_understood(plain or (self.guess(text) if self.guess and UNCLEAR_MARK not in text else ""))
 
 
 FindCode = Callable[[str, str], str]

@@ -3,7 +3,7 @@
 from datetime import datetime, timedelta
 from decimal import Decimal
 
-from suyton.demo.conditions import prove_conditions
+from suyton.demo.conditions import record_facts_for_award_conditions
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province_file import ProvinceFile
 from suyton.demo.stories import bloc_story, council_story, exceptions_story, score_table_story
@@ -100,7 +100,7 @@ def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> No
     inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
     # The inspectorate passes unproven, for the auditor to find.
     for candidate in (ECONOMY.candidates[0], *ECONOMY.candidates[2:]):
-        prove_conditions(player, candidate.unit_id, candidate.award_id, YEAR)
+        record_facts_for_award_conditions(player, candidate.unit_id, candidate.award_id, YEAR)
     for nomination in (flag, agriculture, industry, inspectorate):
         council_story.pass_appraisal(player, nomination)
 

@@ -236,13 +236,13 @@ def check_paper_count(ballot: Ballot, count: PaperCount, *, is_item_by_item: boo
         if total > most or (total < cast - recused and not is_item_by_item):
             raise errors.VotesDoNotAddUp(name=candidate.unit_name, total=total, papers=most)
     for section in split_paper_by_award(ballot.slate, ballot.rules):
-        _check_marks(section, [votes[one.nomination_id] for one in section.candidates], cast)
+        _check_votes_fit_paper_form(section, [votes[one.nomination_id] for one in section.candidates], cast)
     lowest = min(totals[one.nomination_id] for one in ballot.slate) if is_item_by_item else cast
     if lowest < (quorum := tally_grouped_choices(ballot, cast, dict.fromkeys(votes, ())).quorum_needed):
         raise errors.TooFewPapers(papers=lowest, quorum=quorum)
 
 
-def _check_marks(section: BallotPaperSection, votes: list[PaperVotes], cast: int) -> None:
+def _check_votes_fit_paper_form(section: BallotPaperSection, votes: list[PaperVotes], cast: int) -> None:
     unclear = [one.unit_name for one, given in zip(section.candidates, votes, strict=True) if given.abstain]
     if unclear and section.rule.form is PaperForm.CHOOSE:
         raise errors.NotAMark(names=", ".join(unclear))

@@ -28,7 +28,7 @@ Appointments = Mapping[str, Collection[Appointment]]
 """The stored appointments by account id."""
 
 
-def verify_second_persons(entries: Iterable[Entry]) -> Iterator[Violation]:
+def verify_two_person_rules(entries: Iterable[Entry]) -> Iterator[Violation]:
     """Check that nobody did both steps of a two-person rule through a substitute. Entries must be in log order."""
     latest: dict[tuple[str, str], Author] = {}
     for entry in entries:

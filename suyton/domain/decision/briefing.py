@@ -11,7 +11,7 @@ from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.nomination.summary import CaseSummary, UnclearPass, VoteResult
+from suyton.domain.nomination.summary import CaseSummary, PassWithUnprovenConditions, VoteResult
 from suyton.domain.record.record import NAMESAKE, Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
@@ -69,7 +69,7 @@ class UnusualFact:
     """What speaks against the award on the nominee's records, or on a namesake's."""
     violation: Violation | None = None
     """What `suyton verify` reports."""
-    unclear: UnclearPass | None = None
+    unclear: PassWithUnprovenConditions | None = None
 
 
 @dataclass(frozen=True)

@@ -111,12 +111,12 @@ def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rul
             period = record.get_period(honour)
             for what in (
                 *([Repeated.ACHIEVEMENT] if is_same else ()),
-                *_list_shared_grounds(case, own, honour, rulebook),
+                *_list_repeat_kinds(case, own, honour, rulebook),
             ):
                 yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number, period=period)
 
 
-def _list_shared_grounds(
+def _list_repeat_kinds(
     case: Nomination, own: Honour | None, other: Honour, rulebook: Rulebook | None
 ) -> Iterator[Repeated]:
     if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):

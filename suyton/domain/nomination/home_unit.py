@@ -57,7 +57,7 @@ def _split_at_each_comma(text: str) -> Iterator[tuple[str, str]]:
         yield ",".join(parts[:position]).strip(), ",".join(parts[position:])
 
 
-def place_at_home_unit(
+def with_home_unit(
     candidature: Candidature, unit_id: str, unit_name: str, workplace: str, *, is_unit_itself: bool
 ) -> Candidature:
     """Return the candidature with its home unit, which papers then print in place of the proposing unit."""

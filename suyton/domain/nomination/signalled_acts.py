@@ -202,11 +202,11 @@ class DecisionRenumbered(SignalledAct):
             after = _with_decision_number(case, self.message, self.decided_on, act)
             facts = {"number": number, "decided_on": str(self.decided_on)}
             return Change(replace(after, recovery=self._correct_recovery(case)), facts)
-        if case.recovery and self._has_cancelled(case.recovery):
+        if case.recovery and self._is_from_cancelling_decision(case.recovery):
             return Change(replace(case, recovery=replace(case.recovery, cancelled_by=number)), {"number": number})
         return Change(case)
 
-    def _has_cancelled(self, recovery: Recovery) -> bool:
+    def _is_from_cancelling_decision(self, recovery: Recovery) -> bool:
         if recovery.decision_id:
             return self.source_id == recovery.decision_id
         return recovery.cancelled_by in self.numbers_before.split("; ")

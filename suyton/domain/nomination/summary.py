@@ -54,7 +54,7 @@ class VoteResult:
 
 
 @dataclass(frozen=True)
-class UnclearPass:
+class PassWithUnprovenConditions:
     """An appraisal that passed a case although the record did not prove every condition."""
 
     needed_facts: tuple[str, ...]
@@ -112,7 +112,7 @@ class CaseSummary:
     results: str
     """The achievement in the unit's own words."""
     votes: tuple[VoteResult, ...]
-    unclear: UnclearPass | None
+    unclear: PassWithUnprovenConditions | None
     grant: AwardGrant | None
     stage: NominationStage = NominationStage.NEW
     needs_vote: bool = True
@@ -178,8 +178,8 @@ def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> En
     return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)
 
 
-def find_pass_with_unproven_conditions(appraisal: Entry | None) -> UnclearPass | None:
+def find_pass_with_unproven_conditions(appraisal: Entry | None) -> PassWithUnprovenConditions | None:
     if appraisal is None or appraisal.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
         return None
     needed = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))
-    return UnclearPass(needed, appraisal.account_name, appraisal.reason)
+    return PassWithUnprovenConditions(needed, appraisal.account_name, appraisal.reason)

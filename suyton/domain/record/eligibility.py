@@ -111,12 +111,12 @@ def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
         judged = build_boolean_result(False, (("subject", subject.value), subjects))
         found.append(_build_finding(ground.id, "ground_subject", judged, ground.citation, ground.id))
     found += [_judge_condition(claim_facts, one, ground.id) for one in ground.conditions]
-    found += _judge_reused_years(claim_facts, ground)
+    found += _judge_years_used_for_same_award(claim_facts, ground)
     # A ground without conditions still gets a finding, to show that it was checked.
     return found or [_build_finding(ground.id, "ground", build_boolean_result(True, ()), ground.citation, ground.id)]
 
 
-def _judge_reused_years(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
+def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
     """Require an attestation of another achievement if the same award was given in an earlier year of the period."""
     claim, rule = claim_facts.claim, claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:

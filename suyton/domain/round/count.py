@@ -6,7 +6,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Tally
 from suyton.domain.ballot.box import BallotCount, BoxStatus, leave_out_candidates
 from suyton.domain.ballot.paper_count import find_paper_count
-from suyton.domain.ballot.ties import TieByScores, list_ties_settled_by_scores
+from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
@@ -50,7 +50,7 @@ def record_result(round_: BlocRound, tally: Tally | None, act: Act) -> Step[Bloc
     return bloc_round.record_ballot_tally(round_, tally, act)
 
 
-def list_round_ties(round_: BlocRound, rulebook: Rulebook | None) -> list[TieByScores]:
+def list_round_ties(round_: BlocRound, rulebook: Rulebook | None) -> list[TieSettledByScores]:
     """List the ties of the round's count that its scores settled; none if its rules are no longer available."""
     if round_.tally is None or rulebook is None:
         return []

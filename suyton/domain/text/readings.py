@@ -38,5 +38,5 @@ def get_value(reading: Reading) -> str:
     return reading.value if isinstance(reading, Read | Guessed) else ""
 
 
-def read_as_guess(guess: str) -> Reading:
+def guess_or_not_understood(guess: str) -> Reading:
     return Guessed(guess) if guess else NotUnderstood()

@@ -59,7 +59,7 @@ def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
     return DayOrder.DAY_FIRST if day_first > month_first else DayOrder.MONTH_FIRST
 
 
-def has_two_meanings(text: str) -> bool:
+def is_day_order_ambiguous(text: str) -> bool:
     """Return whether a date means different days when read day first and month first."""
     pair = split_day_and_month(text)
     return pair is not None and pair[0] != pair[1] and max(pair) <= len(_MONTHS)
@@ -71,7 +71,7 @@ def swap_day_and_month(text: str) -> str:
 
 def append_day_order(text: str, order: DayOrder) -> str:
     """Append the column's order of day and month to a date that could be read in either order."""
-    return text + order if order and has_two_meanings(text) else text
+    return text + order if order and is_day_order_ambiguous(text) else text
 
 
 def split_day_order(text: str) -> tuple[str, DayOrder]:
@@ -86,7 +86,8 @@ def read_day(text: str, earliest: date, latest: date) -> Reading:
     if _NO_DATE.fullmatch(fold_for_search(text)):
         return Empty()
     usual, swapped = (
-        _format_day(day) if day and earliest <= day <= latest else "" for day in _list_meanings(text, latest.year)
+        _format_day(day) if day and earliest <= day <= latest else ""
+        for day in _parse_day_first_and_month_first(text, latest.year)
     )
     if order is DayOrder.MIXED:
         return NotUnderstood(tuple(filter(None, (usual, swapped))))
@@ -96,7 +97,7 @@ def read_day(text: str, earliest: date, latest: date) -> Reading:
     return Read(usual) if usual else NotUnderstood()
 
 
-def _list_meanings(text: str, last_year: int) -> tuple[date | None, date | None]:
+def _parse_day_first_and_month_first(text: str, last_year: int) -> tuple[date | None, date | None]:
     """Parse a text as a date in two ways, day first and month first; each is None if it is not a valid date."""
     if serial := _SERIAL.fullmatch(text):
         return _SERIAL_EPOCH + timedelta(int(serial[1])), None

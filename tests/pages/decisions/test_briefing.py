@@ -16,7 +16,7 @@ from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
 from suyton.domain.namesakes import tell_namesakes_apart
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.nomination.summary import CaseSummary, UnclearPass
+from suyton.domain.nomination.summary import CaseSummary, PassWithUnprovenConditions
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.sitting.state import DifferingOpinion
@@ -89,7 +89,7 @@ def test_unusual_facts_are_listed_gravest_first(populated):
         publication=build_objected_publication(populated),
         lateness=Lateness(now, now, "Sơn", "Lũ"),
     )
-    unproven = replace(summary, unclear=UnclearPass((), "Sơn", "Đã xem bản giấy"))
+    unproven = replace(summary, unclear=PassWithUnprovenConditions((), "Sơn", "Đã xem bản giấy"))
     assert [one.kind for one in list_unusual_facts(case, entries, unproven, is_over_allowance=True)] == [
         UnusualKind.NEGATIVE_AFTER_COUNCIL,
         UnusualKind.OBJECTION,

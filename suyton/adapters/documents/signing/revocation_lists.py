@@ -77,7 +77,7 @@ class RevocationList:
         for entry in self.load_full_crl()["tbs_cert_list"]["revoked_certificates"]:
             issuer = entry.issuer_name or issuer
             if entry["user_certificate"].contents == serial and issuer == certificate.issuer:
-                return _name_issuer_in_entry(entry, issuer)
+                return _add_issuer_to_crl_entry(entry, issuer)
         return b""
 
     def build_excerpt(self, entry: bytes = b"") -> crl.CertificateList:
@@ -108,7 +108,7 @@ def get_serial_bytes(certificate: x509.Certificate) -> bytes:
     return bytes(certificate["tbs_certificate"]["serial_number"].contents)
 
 
-def _name_issuer_in_entry(entry: crl.RevokedCertificate, issuer: x509.Name) -> bytes:
+def _add_issuer_to_crl_entry(entry: crl.RevokedCertificate, issuer: x509.Name) -> bytes:
     if entry.issuer_name is None:
         names = [x509.GeneralName("directory_name", issuer.copy())]
         naming = {"extn_id": "certificate_issuer", "critical": True, "extn_value": names}

@@ -145,7 +145,7 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     own_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
     people = read_linked_records(session, own_ids)
     # Another list may have skipped a fact on any record of the person.
-    overlaps = _read_overlaps(session, people)
+    overlaps = _read_skipped_duplicates(session, people)
     overlapped_ids = {id_ for _, subject_id, _ in overlaps for id_ in people[subject_id].ids}
     changed_ids = {*own_ids, *(subject_id for _, subject_id, _ in overlaps)}
     heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in changed_ids])
@@ -160,7 +160,7 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     struck = session.connection().scalars(striking.values(standing=FactStanding.STRUCK).returning(FactRow.subject_id))
     counts = Counter(struck.all())
     session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(own_ids)).filter_by(closed_by=case.chain))
-    _hand_over_overlaps(session, case, batch, overlaps, lost, at)
+    _restore_skipped_duplicates(session, case, batch, overlaps, lost, at)
     unused = _find_unused_imported_records(session, own_ids)
     session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused)))
     session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused)))
@@ -169,7 +169,9 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     return BatchCounts(records_removed=len(unused))
 
 
-def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple[HistoryImport, str, Overlap]]:
+def _read_skipped_duplicates(
+    session: Session, subject_ids: Collection[str]
+) -> list[tuple[HistoryImport, str, Overlap]]:
     """Read the facts and closed years of these records that imports skipped as duplicates, oldest first.
 
     Imports that were undone are left out.
@@ -187,7 +189,7 @@ def _read_overlaps(session: Session, subject_ids: Collection[str]) -> list[tuple
     return [(cases[import_id], subject_id, _OVERLAP.validate_json(text)) for import_id, subject_id, text in rows]
 
 
-def _hand_over_overlaps(
+def _restore_skipped_duplicates(
     session: Session,
     undone: HistoryImport,
     batch: int,

@@ -115,7 +115,7 @@ class _Source(Protocol):
 
 
 @dataclass(frozen=True)
-class _Entries:
+class _AuditEntrySource:
     """Counts and lists the audit exceptions that are recorded as audit entries."""
 
     conditions: Mapping[ExceptionKind, ColumnElement[bool]]
@@ -147,7 +147,7 @@ class _Entries:
 
 
 @dataclass(frozen=True)
-class _StoredExcesses:
+class _StoredExcessSource:
     where: Sequence[ColumnElement[bool]]
 
     def count_by_kind(self, session: Session) -> Counter[ExceptionKind]:
@@ -167,7 +167,7 @@ class _StoredExcesses:
 
 
 @dataclass(frozen=True)
-class _Computed:
+class _ComputedSource:
     """Audit exceptions that were computed in Python, because SQL alone cannot find them."""
 
     matches: Sequence[_Match]
@@ -233,13 +233,13 @@ class ExceptionQueries(Queries):
         scope, selected = SearchScope(since, before, filters.now, match_chain), list(kinds)
         where = [EntryRow.at >= since, EntryRow.at < before, *readable]
         conditions = {kind: or_(*found) for kind in selected if (found := _list_entry_conditions(kind))}
-        sources: list[_Source] = [_Entries(conditions, where)] if conditions else []
+        sources: list[_Source] = [_AuditEntrySource(conditions, where)] if conditions else []
         with self._transactions.open_read_session() as session:
             if ExceptionKind.LATE in selected:
                 late = (*find_late_dossiers(session, scope), *find_missed_deadlines(session, scope))
-                sources.append(_Computed([_Match(one) for one in late]))
+                sources.append(_ComputedSource([_Match(one) for one in late]))
             if ExceptionKind.BY_PARENT in selected:
-                sources.append(_Computed([*_find_unmarked_parent_acts(session, where)]))
+                sources.append(_ComputedSource([*_find_unmarked_parent_acts(session, where)]))
             if ExceptionKind.OVER_ALLOWANCE in selected:
                 sources += _list_excess_sources(session, filters)
         return YearExceptions(self._transactions, filters.visible_to, sources)
@@ -292,7 +292,7 @@ def _list_excess_sources(session: Session, filters: ExceptionFilter) -> list[_So
     if not (reader := filters.visible_to).everything:
         where.append(ExcessRow.province_id.in_(reader.province_ids) | ExcessRow.unit_id.in_(reader.unit_ids))
         fresh = [one for one in fresh if one.province_id in reader.province_ids or one.unit_id in reader.unit_ids]
-    return [_StoredExcesses(where), _Computed([*map(_match_excess, fresh)])]
+    return [_StoredExcessSource(where), _ComputedSource([*map(_match_excess, fresh)])]
 
 
 def _match_excess(excess: CaseExcess | ExcessRow) -> _Match:

@@ -109,7 +109,7 @@ class AllowanceReader:
             awards = {pool.allowance.award_id, pool.allowance.of_award}
             claims = {key: one for key, one in (stored | self._pending).items() if one.award_id in awards}
             in_scope = [*filter(pool.includes, claims.values())]
-            size = pool.allowance.compute_size(self._count_base(pool, in_scope))
+            size = pool.allowance.compute_size(self._count_share_base(pool, in_scope))
             outside = len(self._list_outside_award_times(pool))
             holders = {key for key, one in claims.items() if pool.is_held_by(one)}
             earlier = [key for key, one in stored.items() if key in holders and pool.is_held_by(one)]
@@ -186,7 +186,7 @@ class AllowanceReader:
         if pool.movement_id:
             yield match_movement(pool.movement_id)
 
-    def _read_outside_awards(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
+    def _read_awards_without_nomination(self, pool: Pool, *award_ids: str) -> list[_OutsideAward]:
         """Read the recorded awards with these ids in the allowance's year that have no nomination, each once."""
         if not pool.counts_outside_awards:
             return []
@@ -236,17 +236,17 @@ class AllowanceReader:
         """
         rule = pool.allowance
         if pool not in self._outside:
-            awards = [] if rule.except_ground else self._read_outside_awards(pool, rule.award_id)
+            awards = [] if rule.except_ground else self._read_awards_without_nomination(pool, rule.award_id)
             counted = (one for one in awards if rule.counts(one.kind, one.subject_kind, ""))
             self._outside[pool] = [one.recorded_at for one in counted if one.standing is FactStanding.CONFIRMED]
         return self._outside[pool]
 
-    def _count_base(self, pool: Pool, claims: Collection[AllowanceClaim]) -> int:
+    def _count_share_base(self, pool: Pool, claims: Collection[AllowanceClaim]) -> int:
         """Count the nominees, units or people of which the allowance is a share."""
         movement = self._find_movement(pool.movement_id)
         match pool.allowance.share_of:
             case ShareBase.AWARD_NOMINEES:
-                outside = self._read_outside_awards(pool, pool.allowance.award_id, pool.allowance.of_award)
+                outside = self._read_awards_without_nomination(pool, pool.allowance.award_id, pool.allowance.of_award)
                 ids = {one.subject_id for one in outside}
                 # A join may have made two nominees one since a case took its place.
                 people = {} if self._at_most else self._person_ids

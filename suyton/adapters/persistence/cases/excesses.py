@@ -178,7 +178,7 @@ class Excesses(Queries):
             new = compute_excesses(session, outdated)
         changed = sorted(id_ for id_ in old.keys() | new.keys() if old.get(id_) != new.get(id_))
         with self._transactions.open_write_session() as session:
-            if _move_position(session, year, was, now):
+            if _advance_cached_log_position(session, year, was, now):
                 for start in range(0, len(changed), MAX_CHANGES):
                     ids = changed[start : start + MAX_CHANGES]
                     session.execute(delete(ExcessRow).where(ExcessRow.nomination_id.in_(ids)))
@@ -186,7 +186,7 @@ class Excesses(Queries):
                         session.execute(insert(ExcessRow), rows)
 
 
-def _move_position(session: Session, year: int, was: dict[str, Any] | None, now: dict[str, Any]) -> bool:
+def _advance_cached_log_position(session: Session, year: int, was: dict[str, Any] | None, now: dict[str, Any]) -> bool:
     """Advance the year's audit log position by compare-and-swap; return False if another process did so first."""
     if was is None:
         return insert_if_absent(session, ExcessYearRow, year=year, **now)

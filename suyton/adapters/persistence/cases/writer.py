@@ -54,7 +54,7 @@ class CaseWriter(Generic[CaseT]):
         """Return the step's receipt if it was written before; raises IdempotencyKeyReused."""
         return find_receipt(self._session, self._step.entry) if self._may_have_stored_key_or_tasks("key") else None
 
-    def check_turn_and_take_message(self) -> None:
+    def check_order_and_consume_message(self) -> None:
         """Consume the message that the step applies; raise StaleRevision if it skips a revision or pending message."""
         if self._step.state.revision != (self._stored["revision"] if self._stored else 0) + 1:
             raise StaleRevision(subject=self._head.chain)

@@ -12,7 +12,11 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.cases.allowances import list_uses_if_decided, list_uses_to_check
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.claims import read_achievement_periods, read_claim_holders
-from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people, read_namesakes
+from suyton.adapters.persistence.records.namesakes import (
+    map_namesakes_of_new_names,
+    read_cases_of_people,
+    read_namesakes,
+)
 from suyton.adapters.persistence.records.record_links import lock_people
 from suyton.adapters.persistence.records.subject_files import ReaderUnits, build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.title_prizes import map_printed_titles, read_same_day_prizes
@@ -86,14 +90,14 @@ class FinalChecks(Queries):
 
         def list_findings(check: FinalCheck) -> tuple[Finding, ...]:
             evidence = replace(check.evidence, printed_title_ids=printed.get(check.case.id, ()))
-            return _with_prizes(replace(check, evidence=evidence), prizes).list_findings(at)
+            return _with_same_day_prizes(replace(check, evidence=evidence), prizes).list_findings(at)
 
         return {one.case.id: list_findings(one) for one in checks}
 
     def list_doubts(self, case: Nomination, at: datetime) -> list[Finding]:
         """List warnings for the appraiser, such as namesakes and other cases. Show them only to provincial staff."""
         with self._transactions.open_read_session() as session:
-            (check,) = add_doubts(session, read_final_checks(session, [case], with_member_counts=False))
+            (check,) = add_warning_evidence(session, read_final_checks(session, [case], with_member_counts=False))
         return [*dict.fromkeys(check.list_doubts(at))]
 
     def map_renaming_doubts(self, names: Mapping[str, str]) -> dict[str, list[Finding]]:
@@ -108,7 +112,7 @@ def _map_renaming_doubts(session: Session, names: Sequence[tuple[Nomination, str
     renamed = [replace(check.nominee, name=name) for check, (_, name) in zip(checks, names, strict=True)]
     namesakes, bearers = (
         read_namesakes(session, [one.case for one in checks], renamed),
-        map_others_named(session, names),
+        map_namesakes_of_new_names(session, names),
     )
     return {
         check.case.id: [
@@ -137,7 +141,7 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     if after.stage in _GRANTED_STAGES and after.stage is not stage_before:
         (check,) = _add_conditions(session, read_final_checks(session, [after]))
         findings += (
-            *_add_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED),
+            *_add_same_day_prizes(session, check).list_findings(step.entry.at, Progress.GRANTED),
             *list_objections(after),
         )
     elif step.entry.tag in CORRECTION_TAGS and before and before.subject_name != after.subject_name:
@@ -196,7 +200,7 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
     prizes = read_same_day_prizes(session, decision, stages) if decision.stage in SIGNED_STAGES else {}
     for check in read_final_checks(session, cases, [decision], with_member_counts=False):
         evidence = replace(check.evidence, uses=uses[check.case.id])
-        _with_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
+        _with_same_day_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
 
 
 def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:
@@ -221,7 +225,7 @@ def read_final_checks(
         return []
     files = read_subject_files(session, [*map(appraisal.build_nomination_subject, cases)], None, reader_units)
     records = build_subject_records(session, files, with_member_counts=with_member_counts)
-    rivals = _read_rivals(session, cases, files, decisions)
+    rivals = _read_conflicting_cases(session, cases, files, decisions)
     editions = {(case.pack_id, case.pack_sha256) for case in cases}
     rules = {edition: find_archived_rulebook(session, *edition) for edition in editions}
     provinces = {case.province_id for case in cases if case.kind is CommendationKind.MOVEMENT}
@@ -245,7 +249,7 @@ def read_final_checks(
     ]
 
 
-def _read_rivals(
+def _read_conflicting_cases(
     session: Session, cases: Sequence[Nomination], files: Sequence[SubjectFile], decisions: Collection[Decision]
 ) -> Mapping[str, list[Repeat]]:
     keys = {case.id: [*list_claim_keys(case, file.linked.ids)] for case, file in zip(cases, files, strict=True)}
@@ -323,10 +327,10 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
         evidence = replace(check.evidence, leads_bloc=leads, appraisal_facts=facts.get(case.chain, {}))
         return replace(check, evidence=evidence)
 
-    return add_doubts(session, list(map(complete, checks)))
+    return add_warning_evidence(session, list(map(complete, checks)))
 
 
-def add_doubts(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
+def add_warning_evidence(session: Session, checks: Sequence[FinalCheck]) -> list[FinalCheck]:
     """Add the evidence for warnings, which block nothing: the nominees' other notable cases and their namesakes."""
     return add_namesakes(session, add_other_cases(session, checks))
 
@@ -348,7 +352,7 @@ def add_namesakes(session: Session, checks: Sequence[FinalCheck]) -> list[FinalC
     ]
 
 
-def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
+def _add_same_day_prizes(session: Session, check: FinalCheck) -> FinalCheck:
     """Add the nominee's prizes of the decision's day to the check, if they got another award on that day."""
     case, honours = check.case, check.evidence.record.honours
     day = find_decision_date(case)
@@ -356,8 +360,8 @@ def _add_prizes(session: Session, check: FinalCheck) -> FinalCheck:
         return check
     grant = session.scalar(select(DecisionRow.state).filter_by(id=case.decision_id))
     prizes = read_same_day_prizes(session, grant, {DecisionStage.ISSUED}) if grant else {}
-    return _with_prizes(check, prizes)
+    return _with_same_day_prizes(check, prizes)
 
 
-def _with_prizes(check: FinalCheck, prizes: Mapping[str, SameDayPrizes]) -> FinalCheck:
+def _with_same_day_prizes(check: FinalCheck, prizes: Mapping[str, SameDayPrizes]) -> FinalCheck:
     return replace(check, evidence=replace(check.evidence, prizes=prizes.get(check.case.id, SameDayPrizes())))

@@ -367,9 +367,13 @@ def _list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
         EntryRow.at >= since,
         EntryRow.at < before,
         EntryRow.chain.not_in(_SELECT_BLOC_BALLOT_CHAINS),
-        ~_match_lists_of(true()),
+        ~_match_sitting_and_decision_entries(true()),
     )
-    others = or_(EntryRow.chain.startswith(f"ballot:{year}."), _match_lists_of(NominationRow.year == year), dated)
+    others = or_(
+        EntryRow.chain.startswith(f"ballot:{year}."),
+        _match_sitting_and_decision_entries(NominationRow.year == year),
+        dated,
+    )
     return [_case_year == str(year), and_(_case_year == "", others)]
 
 
@@ -382,7 +386,7 @@ _case_year = literal_column(
 _SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
 
 
-def _match_lists_of(cases: ColumnElement[bool]) -> ColumnElement[bool]:
+def _match_sitting_and_decision_entries(cases: ColumnElement[bool]) -> ColumnElement[bool]:
     """Match the entries of these nominations' sittings and decisions, with their ballots and corrections."""
     own_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
     owner_id = func.substr(BallotRow.owner, len("sitting:") + 1)

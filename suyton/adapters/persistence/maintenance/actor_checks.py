@@ -70,7 +70,7 @@ def _find_substitutes_as_second_person(session: Session) -> Iterator[Violation]:
     is_step = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
     with_substitute = select(EntryRow.chain).where(is_step, _IN_PLACE_OF != "").correlate(None)
     rows = session.scalars(select(EntryRow).where(is_step, EntryRow.chain.in_(with_substitute)).order_by(EntryRow.id))
-    return actors.verify_second_persons(from_row(row, Entry) for row in rows)
+    return actors.verify_two_person_rules(from_row(row, Entry) for row in rows)
 
 
 def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:

@@ -336,7 +336,9 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
     notices = _read_notices_by_chain(session, chains, Role.UNIT_OFFICER)
     honours = read_recorded_honours(session, cases)
     cancelled = find_cancelled_award_chains(session, cases)
-    is_listed = _make_held_by_open_case_predicate(session, {nominations.find_awaited_chain_id(case) for case in cases})
+    is_listed = _make_listed_by_open_case_predicate(
+        session, {nominations.find_awaited_chain_id(case) for case in cases}
+    )
     for case in cases:
         yield from nominations.verify_nomination_tasks(case, tasks[case.chain])
         yield from nominations.verify_award_not_dated_too_early(case)
@@ -382,7 +384,7 @@ def find_cancelled_award_chains(session: Session, cases: Iterable[Nomination]) -
     return {chain for chain, stage in last.items() if stage == NominationStage.IN_RECOVERY}
 
 
-def _make_held_by_open_case_predicate(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
+def _make_listed_by_open_case_predicate(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
     """Return a function that tests whether the round, sitting or decision a nomination awaits is open and lists it."""
     ids = _group_by_key(chain.partition(":")[::2] for chain in chains)
     open_rounds = select(RoundRow.id).where(RoundRow.id.in_(ids["round"]), ~RoundRow.is_closed)

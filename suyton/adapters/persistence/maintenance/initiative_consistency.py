@@ -20,15 +20,21 @@ from suyton.domain.rules.terms import Measure
 
 
 def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
-    suspects = [case for case, *_ in _list_unreserved(session, cases)]
+    suspects = [case for case, *_ in _list_cases_without_reserved_initiative(session, cases)]
     files = read_subject_files(session, [*map(build_nomination_subject, suspects)])
     records = build_subject_records(session, files, with_member_counts=False)
     for case, file, record in zip(suspects, files, records, strict=True):
-        passed = _list_unreserved(session, list_live_cases(session, file.linked)) if record.initiatives else ()
+        passed = (
+            _list_cases_without_reserved_initiative(session, list_live_cases(session, file.linked))
+            if record.initiatives
+            else ()
+        )
         yield from (one for one in verify_initiatives_suffice(record, passed) if one.subject == case.chain)
 
 
-def _list_unreserved(session: Session, cases: Iterable[Nomination]) -> list[tuple[Nomination, str, Rulebook]]:
+def _list_cases_without_reserved_initiative(
+    session: Session, cases: Iterable[Nomination]
+) -> list[tuple[Nomination, str, Rulebook]]:
     """List the cases that passed appraisal on a ground that requires initiatives, but have reserved no initiative."""
     by_chain = {
         case.chain: case

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.decisions.final_checks import (
     read_final_checks,
 )
 from suyton.adapters.persistence.mapping import bundle_columns
-from suyton.adapters.persistence.records.namesakes import map_others_named, read_cases_of_people
+from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names, read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.records.subject_files import read_subject_files
 from suyton.adapters.persistence.records.title_prizes import list_titles_in_force, map_nominees
@@ -67,7 +67,7 @@ def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]
         if facts.get("before") != facts.get("after") == awarded[chain].subject_name
         and UNMET_CONDITIONS_FACT not in facts
     ]
-    others = map_others_named(session, [(case, case.subject_name) for case, _ in renamed])
+    others = map_namesakes_of_new_names(session, [(case, case.subject_name) for case, _ in renamed])
     for case, at in (one for one in renamed if others[one[0].id]):
         files = read_subject_files(session, others[case.id], at)
         proposed = read_cases_of_people(session, [one.linked for one in files], NominationRow.proposed_at < at)

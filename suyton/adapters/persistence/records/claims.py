@@ -17,14 +17,14 @@ ClaimKey = tuple[str, str]
 """The kind and key of a `Reservation`."""
 
 
-def name_shared_claim(what: str, key: str) -> str:
+def format_shared_claim_name(what: str, key: str) -> str:
     """Build the ``what`` column value for a claim on ``key`` that several cases may hold at once."""
     return f"{what} {key}"
 
 
 def read_claim_holders(session: Session, claims: Iterable[ClaimKey]) -> Mapping[ClaimKey, list[str]]:
     """Map each claim to the ids of the cases that hold it."""
-    row, by_name = ClaimedAchievementRow, {name_shared_claim(*claim): claim for claim in claims}
+    row, by_name = ClaimedAchievementRow, {format_shared_claim_name(*claim): claim for claim in claims}
     holders: defaultdict[ClaimKey, list[str]] = defaultdict(list)
     for names in split_for_queries(by_name):
         kinds, keys = zip(*(by_name[name] for name in names), strict=True)

@@ -68,13 +68,13 @@ def count_honoured_members(
     )
     counts = Counter({(unit_id, year, award): count for unit_id, year, award, count in session.execute(query)})
     if counts:
-        counts -= _count_surplus_holders(session, unit_ids, until)
+        counts -= _count_duplicate_award_holders(session, unit_ids, until)
     for (unit_id, year, award_id), count in sorted(counts.items()):
         counted[unit_id].append(MemberHonours(year, award_id, count))
     return counted
 
 
-def _count_surplus_holders(
+def _count_duplicate_award_holders(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> Counter[tuple[str, int, str]]:
     """Count, by unit, year and award, the records to subtract from a count because their award is a duplicate."""

@@ -94,7 +94,7 @@ def read_namesakes(
     ]
 
 
-def map_others_named(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
+def map_namesakes_of_new_names(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
     """For each (case, new name), map the case's id to other people's records with that name in the nominee's unit."""
     identities = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
     candidates = load_record_candidates(session, [identity for _, identity in identities])

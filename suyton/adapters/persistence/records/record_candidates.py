@@ -70,12 +70,12 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
             (linked[id_], get_unit_id(one.unit_id)) for id_ in ids for one in linked[id_].records if one.id == id_
         ):
             own_unit_ids = {one.unit_id for one in person.records if get_unit_id(one.unit_id) == unit_id}
-            for record in _view_from_units(person, own_unit_ids):
+            for record in _restrict_records_to_units(person, own_unit_ids):
                 candidates.add(record)
     return candidates
 
 
-def _view_from_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:
+def _restrict_records_to_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:
     """Yield a person's records at these units, linked only to each other, with the most complete birth date."""
     birth, earlier_id = person.readable_by(unit_ids).birth, ""
     for record in reversed(person.records):

@@ -131,7 +131,7 @@ class SqlSubjectRecords(Queries):
         with self._transactions.open_read_session() as session:
             return build_subject_records(session, [_read_file(session, subject_id, until, reader_units)], until)[0]
 
-    def list_subjects_once(
+    def list_distinct_subjects(
         self, unit_ids: Collection[str], reader_units: ReaderUnits = None, *, with_people: bool, with_moved: bool = True
     ) -> list[Subject]:
         """List these units' stored records, sorted by name, with only the newest record of each person.

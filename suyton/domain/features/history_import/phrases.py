@@ -224,7 +224,7 @@ def read_rating(text: str) -> Reading:
     if level := guess_rating(text):
         is_abbreviation = text.isupper() and " " not in text
         return Guessed(level) if text.isascii() and not is_abbreviation else Read(level)
-    return Empty() if says_there_is_none(text) else NotUnderstood()
+    return Empty() if says_no_award_or_rating(text) else NotUnderstood()
 
 
 def guess_initiative_scope(text: str) -> str:
@@ -243,7 +243,7 @@ def names_disciplinary_measure(text: str) -> bool:
 
 
 @lru_cache(CACHED_TEXTS)
-def says_there_is_none(text: str) -> bool:
+def says_no_award_or_rating(text: str) -> bool:
     """Return whether a cell has a remark such as “Không xét” or “Nghỉ thai sản” instead of an award or rating."""
     return bool(match_whole(_NO_FACT, normalize_phrase(text)))
 

@@ -108,7 +108,7 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
 
     step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
     database.cases.record_nomination(step)
-    subjects = database.subject_records.list_subjects_once([UNIT, case.home_unit_id], with_people=True)
+    subjects = database.subject_records.list_distinct_subjects([UNIT, case.home_unit_id], with_people=True)
     records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
     database.cases.record_nomination(cancelled(step.state))

@@ -69,7 +69,7 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(office):
     back = office.move(at_b, UNIT)
     assert list_linked_ids(office, "a") == (back, at_b, "a")
     assert match(office, UNIT) == (MatchOutcome.SAME, [back])
-    listed = office.database.subject_records.list_subjects_once([UNIT], with_people=True)
+    listed = office.database.subject_records.list_distinct_subjects([UNIT], with_people=True)
     assert [one.id for one in listed] == [back]
     units, today = office.database.case_queries.get_unit_histories(), office.now.date()
     for unit_id, ids in ((UNIT, [back]), (B, [])):
