@@ -59,7 +59,7 @@ class ServiceConnection:
 
     def send(self, method: str, path: str, **content: Any) -> Any:
         """Send a request and return the decoded response; raises `Refused` or `NoAnswer`."""
-        return decode_response_body(path, self.answer(method, path, **content))
+        return content_of(path, self.answer(method, path, **content))
 
     def answer(self, method: str, path: str, **content: Any) -> httpx.Response:
         """Send a request and return the response, retrying while the status is 503.
@@ -90,7 +90,7 @@ class ServiceConnection:
             time.sleep(pause)
 
 
-def decode_response_body(path: str, answer: httpx.Response) -> Any:
+def content_of(path: str, answer: httpx.Response) -> Any:
     """Return a response's body as parsed JSON or as bytes; raise `Refused` for an error."""
     is_json = "json" in answer.headers.get("content-type", "")
     if not answer.is_success:

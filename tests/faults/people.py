@@ -12,7 +12,7 @@ from typing import Any
 import httpx
 
 from suyton.client import Json, Refused
-from suyton.client.connection import decode_response_body
+from suyton.client.connection import content_of
 from suyton.demo.player import Overdue, StoryPlayer
 from suyton.demo.site import Site, SiteUser
 from tests.factories.workload import PASSWORD, Workload, play_bloc, play_province, script_of
@@ -67,7 +67,7 @@ class Doors(Site):
             answer = self._try(method, path, content)
             if answer is not None and not answer.is_server_error:
                 self.done_at = time.monotonic() if is_act else self.done_at
-                found: Json = decode_response_body(path, answer)
+                found: Json = content_of(path, answer)
                 return found
             time.sleep(self._chance.uniform(0.1, LONGEST_PAUSE_SECONDS))
         raise Overdue(f"{path} had no answer")
