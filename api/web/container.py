@@ -26,7 +26,7 @@ from api.services.background.service_health import AdministratorNotifier, Servic
 from api.services.background.tasks import (
     BatchSigner,
     BulkActRunner,
-    DepartureWatch,
+    DepartedVoterSignaller,
     DraftTaskRefresher,
     ExcessRefresher,
     MemberWatch,
@@ -143,7 +143,7 @@ class Container:
                 MessageRelay(database.messages, repairs),
                 reconciler,
                 DraftTaskRefresher(database.unsigned_drafts),
-                DepartureWatch(database.case_queries, client),
+                DepartedVoterSignaller(database.case_queries, client),
                 MemberWatch(database),
                 ExcessRefresher(database),
                 changes,

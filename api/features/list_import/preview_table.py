@@ -129,7 +129,7 @@ class _Layout:
             yield ShownEntry(cells, note)
 
     def _show(self, field: str, value: str, position: int | None) -> ShownValue:
-        """Build a `ShownValue`, with the question at index ``position`` if there is one."""
+        """Build a preview cell. Attach the question at ``position``, if any; only its first cell shows the choices."""
         if position is None:
             return ShownValue(field, self.labels[field], value)
         question, is_first = self._questions[position], position not in self.asked

@@ -83,7 +83,7 @@ def keep_latest_per_ballot(updates: Iterable[TurnoutUpdate]) -> tuple[TurnoutUpd
     return tuple({update.turnout.ballot_id: update for update in updates}.values())
 
 
-class DepartureWatch(PeriodicTask):
+class DepartedVoterSignaller(PeriodicTask):
     """Signals to a sitting's workflow which members have left and can no longer vote."""
 
     name = "departures"

@@ -137,7 +137,7 @@ def verify_no_role_gained(
 def list_parent_acts(
     units: UnitHistories, changes: Collection[UnitChange], appointments: Appointments, acts: Iterable[OfficerAct]
 ) -> Iterator[ParentAct]:
-    """Yield the acts that an officer of another unit did for the unit. ``acts`` must be in log order."""
+    """Yield the acts that a parent unit's officer did for a unit under it. ``acts`` must be in log order."""
     timeline = UnitTimeline(units, changes)
     for act in acts:
         appointed = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))

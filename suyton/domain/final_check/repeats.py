@@ -83,7 +83,7 @@ def list_competing_cases(case: Nomination, nominee_cases: Iterable[Nomination]) 
 
 
 def conflicts_with_reservation(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
-    """Return whether another case with the same claim key and this ``period`` conflicts with the case's reservation."""
+    """Return whether the case's reservation of this achievement, year or award also covers ``period``."""
     return not map_reservations(case)[what].is_separate_from(period)
 
 

@@ -9,7 +9,7 @@ import pytest
 from temporalio.client import Client, RPCError
 from temporalio.service import RPCStatusCode
 
-from api.services.background.tasks import DepartureWatch, TurnoutRelay
+from api.services.background.tasks import DepartedVoterSignaller, TurnoutRelay
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.domain.ballot.ballot import Turnout
@@ -97,7 +97,7 @@ async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
         async def signal(self, signal, left: VotersLeft, **_: Any) -> None:
             heard.append((signal.__name__, left.account_ids))
 
-    watch = DepartureWatch(cast(CaseQueries, members), cast(Client, Sitting()))
+    watch = DepartedVoterSignaller(cast(CaseQueries, members), cast(Client, Sitting()))
     for _ in range(2):
         await watch.signal_departed_voters(datetime.now(UTC))
     members.left = {}
