@@ -69,7 +69,7 @@ async def visitor(client_without_temporal: httpx.AsyncClient, sqlite_database: D
                 "INSERT INTO passkeys (id, account_id, name, public_key, sign_count, created_at)"
                 " VALUES ('k', 'quan-tri', 'k', x'00', 0, :now)"
             ),
-            {"now": now},
+            {"now": now.isoformat(" ")},
         )
     return Visitor(client_without_temporal, sqlite_database, opened.json()["csrf"])
 

@@ -251,7 +251,7 @@ class ExceptionQueries(Queries):
 
 
 def _list_entry_conditions(kind: ExceptionKind) -> list[ColumnElement[bool]]:
-    """List SQL conditions, any of which makes an audit entry an exception of this kind. Migration 0056 indexes them."""
+    """List SQL conditions, any of which makes an audit entry an exception of this kind. A new fact needs an index."""
     tags = list_tags_of_kind(kind)
     return [
         *([EntryRow.tag.in_(tags)] if tags else []),
