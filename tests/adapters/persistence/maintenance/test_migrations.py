@@ -26,6 +26,7 @@ from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
+from suyton.domain.audit_exceptions import EXCEPTION_RULES
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.identity import build_name_key
@@ -39,6 +40,7 @@ ONLY_POSTGRESQL = (
     "ix_nominations_words",
     "ix_nominations_stood_under_way",
     "ix_audit_entries_departures",
+    "ix_audit_entries_more_departures",
     "ix_audit_entries_case_year",
     "ix_nominations_late",
     "ix_nominations_gone_wrong",
@@ -214,3 +216,13 @@ def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(datab
     database.migrate()
     assert read_column(database, "SELECT name_key FROM subjects") == [build_name_key("Lý Thị Hà")]
     assert read_column(database, "SELECT plain_name_key FROM subjects") == ["ly thi ha"]
+
+
+@needs_postgresql
+def test_every_fact_that_makes_an_exception_has_an_index(postgres_url):
+    facts = [fact for rule in EXCEPTION_RULES.values() for fact in rule.facts]
+    with Database.connect(postgres_url) as database, database.engine.begin() as connection:
+        connection.exec_driver_sql("SET LOCAL enable_seqscan = off")
+        for fact in facts:
+            plan = connection.exec_driver_sql(f"EXPLAIN SELECT * FROM audit_entries WHERE facts ->> '{fact}' <> ''")
+            assert "departures" in " ".join(plan.scalars()), fact
