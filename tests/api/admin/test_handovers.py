@@ -6,6 +6,7 @@ from io import BytesIO
 from zipfile import ZipFile
 
 import bagit
+import pytest
 from openpyxl import load_workbook
 
 from suyton.adapters.features.archive.case_file import verify_case_file
