@@ -35,7 +35,7 @@ class Visitor:
     def age_passkey_check(self, ago: timedelta) -> None:
         statement = text("UPDATE sessions SET proved_at = :at")
         with self._database.engine.begin() as connection:
-            connection.execute(statement, {"at": datetime.now(UTC) - ago})
+            connection.execute(statement, {"at": (datetime.now(UTC) - ago).isoformat(" ")})
 
     async def act(self, path: str, body: Json) -> httpx.Response:
         headers = {"Idempotency-Key": make_unique_key(), "X-CSRF-Token": self._csrf}
