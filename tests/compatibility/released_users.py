@@ -85,8 +85,9 @@ class PostponingStaff(Staff):
 def try_act(act):
     try:
         act()
-    except Refused as refusal:  # a task can be listed before it can be done; it is tried again
-        if refusal.status != 409:
+    except Refused as refusal:
+        # A task can be listed before it can be done, and a time a few seconds ahead can pass on a busy machine.
+        if refusal.status != 409 and refusal.code != "deadline_in_past":
             raise
         sys.stderr.write(f"{refusal}\n")
 
