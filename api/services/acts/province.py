@@ -73,7 +73,10 @@ class ProvinceActs:
 
         Raises the DomainError that would refuse the act.
         """
-        case, now = self._load_province(province_id), datetime.now(UTC)
+        return self._compare_editions(self._load_province(province_id), request)
+
+    def _compare_editions(self, case: ProvinceSettings, request: OnOwnRules) -> tuple[Edition, Edition]:
+        province_id, now = case.province.id, datetime.now(UTC)
         request.require_permission(case, now)
         today = to_local_date(now)
         check_printable(self.papers.renderer.check_printable, request)
@@ -116,7 +119,8 @@ class ProvinceActs:
         province_id = case.province.id
         if receipt := self.sender.find_receipt(SentAct(province_id, request, key)):
             return receipt
-        before, after = self.preview_rule_change(province_id, request)
+        # Judge by the rules as loaded before the receipt was sought, or a concurrent retry could cause a refusal.
+        before, after = self._compare_editions(case, request)
         try:
             receipt = self._record_act(case, key, replace(request, editions=(before.id, after.id)))
         except StaleRevision:

@@ -1,14 +1,16 @@
 """The administrator sets rules for their own province, and nobody else does."""
 
+import asyncio
 from datetime import UTC, datetime
 
 import pytest
 
+from api.services.temporal.sender import ActSender
 from suyton.demo import province
 from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import Role
 from tests.api.admin.mergers import CAO_BANG
-from tests.api.callers import Json, read_problem, sign_in_client
+from tests.api.callers import Json, make_unique_key, read_problem, sign_in_client
 
 pytestmark = pytest.mark.slow
 
@@ -50,6 +52,18 @@ async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin,
         await admin.do(HERE + path, ACTS[path])
     assert [one["id"] for one in await admin.read_list("/rules")] == plain
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
+
+
+async def test_a_rule_sent_twice_at_once_gets_one_receipt(admin, monkeypatch):
+    key, loop, receipts = make_unique_key(), asyncio.get_running_loop(), []
+
+    def find_nothing_and_let_the_twin_finish(_sender, _act):
+        monkeypatch.setattr(ActSender, "find_receipt", find_receipt)
+        receipts.append(asyncio.run_coroutine_threadsafe(admin.do(f"{HERE}/rules", QUORUM, key=key), loop).result())
+
+    find_receipt = ActSender.find_receipt
+    monkeypatch.setattr(ActSender, "find_receipt", find_nothing_and_let_the_twin_finish)
+    assert [await admin.do(f"{HERE}/rules", QUORUM, key=key)] == receipts
 
 
 async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
