@@ -121,8 +121,14 @@ class ServiceUnderFaults:
         """Start again what has ended by itself."""
         for name in PROCESSES:
             if name not in self._down and self._has_ended(name):
-                self.ended[name] += 1
+                if not self._could_not_start_on_full_disk(name):
+                    self.ended[name] += 1
                 self._start(name)
+
+    def _could_not_start_on_full_disk(self, name: str) -> bool:
+        """Whether the process found no room for the templates, which it copies once, before it serves."""
+        last_line = self._started.log(name).rstrip().rpartition("\n")[2] if name in SERVICE else ""
+        return "suyton-templates-" in last_line and "No space left on device" in last_line
 
     def _start(self, name: str) -> None:
         if name == "database":
