@@ -31,7 +31,9 @@ from api.pages.base.forms import (
     RECEIPT_SECONDS,
     VOTE_REVEALING_ACTS,
     AnyReceipt,
+    FieldError,
     Form,
+    FormError,
     RedisplayedForm,
     receipt_from_cookie,
     receipt_to_cookie,
@@ -376,6 +378,11 @@ class PageContext(PageFormatter):
             return replace(edit, saving=replace(edit.saving, save_number=edit.saving.save_number + 1))
         loaded = next((one.revision for one in self._page_drafts if one.act == act), DraftRevision())
         return DraftEdit(loaded, DraftRevision(uuid4().hex, 1))
+
+    def build_refused_form(self, form: Form, error: FormError) -> RedisplayedForm:
+        """Return the form to show again, with each error at its field."""
+        errors = tuple(FieldError(self.format_form_error(one), one.field) for one in error.all_errors)
+        return RedisplayedForm(errors[0].sentence, form, 422, papers=tuple(form.stored), faults=errors)
 
     def restore_form_draft(self) -> RedisplayedForm | None:
         found = next(iter(self._page_drafts), None)

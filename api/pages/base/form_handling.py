@@ -3,6 +3,7 @@
 import inspect
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 from typing import Any, TypeVar
@@ -127,12 +128,8 @@ async def _run_form_handler(
         return RedisplayedForm("", form, 200, form.get_text("key"), tuple(form.stored), review=needed.review)
     except FormError as exc:
         note_error_code_for_request_log(ctx.request, exc.code)
-        errors = tuple(FieldError(ctx.format_form_error(one), one.field) for one in exc.all_errors)
-        is_outdated = isinstance(exc, DraftOutdated)
-        status = 409 if is_outdated else 422
-        return RedisplayedForm(
-            errors[0].sentence, form, status, papers=tuple(form.stored), faults=errors, is_draft_outdated=is_outdated
-        )
+        refused = ctx.build_refused_form(form, exc)
+        return replace(refused, status=409, is_draft_outdated=True) if isinstance(exc, DraftOutdated) else refused
     except KeyNeeded:
         with suppress(FormError):  # save a draft, to restore after the passkey prompt
             await run_in_threadpool(save_form_draft, ctx, form)

@@ -185,7 +185,7 @@ def _apply_row_edit_and_render(ctx: PageContext, round_id: str, form: Form) -> R
     try:
         submitted = read_submitted_criteria(ctx, form)
     except FormError as error:
-        ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)
+        ctx.refusal = ctx.build_refused_form(form, error)
         return render_score_table_editor(ctx, round_id)
     rows = insert_move_or_remove_row(submitted.rows, action, -1 if position is None else position)
     # The pasted text has become rows, and must not be added again.

@@ -54,7 +54,7 @@ def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: 
         sheet = web_files.build_self_score_sheet(ctx.container.case_queries, ctx.get_visible_round(round_id), unit_id)
         parsed = ParsedSheetFile(sheet_reading.parse_score_sheet_file(upload.file, sheet))
     except FormError as error:
-        ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)
+        ctx.refusal = ctx.build_refused_form(form, error)
     except errors.SheetFileFaulty as file_error:
         messages = format_cell_errors(ctx.container.wording, ctx.language, file_error.facts["cells"])
         parsed = ParsedSheetFile(faults=tuple(messages))
