@@ -10,6 +10,13 @@ HEADING = re.compile(r"^\s*# The released names?\.$", re.M)
 WITH_ALIASES = [source for source in sources(*PRODUCT) if HEADING.search(source.text)]
 OWNER_VARIABLES = {"SqlCaseRepository": "cases"}
 """The usual variable for an instance, where that is not the class's name in lower case."""
+HOMONYMS = {
+    "Register": "suyton.ports.repositories",
+    "Signature": "suyton.transparency.notes",
+    "Signer": "suyton.ports.documents",
+}
+"""Released names that another class has today, with the module from which they must not be imported."""
+LIBRARY_METHODS = {"having", "new"}
 
 
 def get_defined_name(node: ast.AST) -> str | None:
@@ -40,7 +47,9 @@ def test_the_product_uses_no_released_name_of_a_class_or_function():
     for source in sources(*PRODUCT):
         for node in source.walk():
             match node:
-                case ast.alias(name=name) | ast.Attribute(attr=name) if name in released:
+                case ast.ImportFrom(module=module, names=names):
+                    used += [f"{source.place(node)} {one.name}" for one in names if HOMONYMS.get(one.name) == module]
+                case ast.alias(name=name) | ast.Attribute(attr=name) if name in released and name not in HOMONYMS:
                     used.append(f"{source.place(node)} {name}")
                 case ast.Name(id=name, ctx=ast.Load()) if name in released and source in WITH_ALIASES:
                     used.append(f"{source.place(node)} {name}")
@@ -53,7 +62,7 @@ def test_the_product_uses_no_released_name_of_a_member():
     released = {get_defined_name(one) for one in aliases}
     assert {"call_off_box", "register", "with_content_sum"} <= released
     classes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
-    current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases}
+    current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases} | LIBRARY_METHODS
     attributes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.Attribute))
     current |= {one.attr for one in attributes if isinstance(one.ctx, ast.Store) and ast.unparse(one.value) == "self"}
     on_owner = {(OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(one)) for one, owner in aliases.items()}

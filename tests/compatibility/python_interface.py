@@ -1,6 +1,7 @@
 """Print the public Python interface of the code on PYTHONPATH: its ``names`` or its ``parameters``.
 
 The interface is the client, the entry points, the workflows and activities, and every type in their signatures.
+The methods of each such type belong to it, with their parameters and the types in their signatures.
 """
 
 import inspect
@@ -54,18 +55,16 @@ def find_requests():
 
 
 def find_interface():
-    """Return each public class and function, with its public methods if it is a root."""
-    found = {one: list_methods(one) for one in find_roots()}
-    pending, seen = [*found, *find_requests()], set()
+    """Return each public class and function, with its public methods."""
+    found, pending = {}, [*find_roots(), *find_requests()]
     while pending:
         hint = pending.pop()
         pending += hint if isinstance(hint, list) else get_args(hint)
         one = get_origin(hint) or hint
-        if not (inspect.isclass(one) or inspect.isfunction(one)) or not is_ours(one) or one in seen:
+        if not (inspect.isclass(one) or inspect.isfunction(one)) or not is_ours(one) or one in found:
             continue
-        seen.add(one)
-        annotated = [one] if is_dataclass(one) or inspect.isfunction(one) else [one.__init__] if one in found else []
-        for part in (*annotated, *found.setdefault(one, {}).values()):
+        found[one] = list_methods(one)
+        for part in (one if is_dataclass(one) or inspect.isfunction(one) else one.__init__, *found[one].values()):
             pending += get_type_hints(part).values()
     return {one: methods for one, methods in found.items() if not one.__name__.startswith("_")}
 
@@ -81,10 +80,19 @@ def describe_parameters(function):
     return words
 
 
+def list_aliases(module_name, interface):
+    """List the module's other names for the classes of the interface, such as those of an earlier release."""
+    classes = {name: one for name, one in vars(import_module(module_name)).items() if inspect.isclass(one)}
+    return [name for name, one in classes.items() if one in interface and name != one.__name__ and name[0] != "_"]
+
+
 def list_name_lines():
     names = defaultdict(set, {"suyton.client": set(import_module("suyton.client").__all__)})
-    for one in find_interface():
+    interface = find_interface()
+    for one in interface:
         names[one.__module__].add(one.__name__)
+    for module, found in names.items():
+        found.update(list_aliases(module, interface))
     return [f"{module}: {' '.join(sorted(found))}" for module, found in names.items()]
 
 

@@ -1,13 +1,15 @@
 """Programs that import the released Python interface keep working.
 
-``python-2.txt`` (f2746246), ``-3`` (a04f0b00), ``-4`` (c43c46d5) and ``-5`` (bf03d0b9) list its names by module, and
-``parameters-3.txt`` to ``-5`` their parameters. ``python_interface.py`` prints both kinds of file. Never change or remove
-a line.
+``python-N.txt`` lists the names of release N by module, and ``parameters-N.txt`` the parameters of its functions, classes
+and methods. Releases 1 to 6 are 7c61bc3c, f2746246, a04f0b00, c43c46d5, bf03d0b9 and 1bdef968. ``python_interface.py``
+printed both kinds of file from each release's own code. Never change or remove a line.
 """
 
 import re
 import subprocess
 import sys
+from fnmatch import fnmatchcase
+from functools import cache
 from importlib import import_module
 from itertools import takewhile
 from pathlib import Path
@@ -22,6 +24,18 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.requests import Withdraw
 from tests.architecture.source import EVERYTHING, sources
 from tests.compatibility.python_interface import describe_parameters
+
+RELEASES = sorted(file.stem.removeprefix("python-") for file in Path(__file__).parent.glob("python-*.txt"))
+NOT_RESTORED = {
+    "[12] suyton.domain.*:Nomination: * has moved": "A later release fixed another order of the fields.",
+    "1 suyton.domain.decision.decision:*: * has moved": "Likewise.",
+    "1 suyton.domain.rules.rulebook:*: * has moved": "Likewise.",
+    "[123] *:AwardRule.build_bloc_ballot_rule: *": "The rule depends on the bloc, which 1.2.0 made the first parameter.",
+    "[12] *Register.tell: notice *": "1.1.0 made it `*notices`. One notice can still be passed by position.",
+    "[12] workflows.*Workflow.do is gone": "This hook performed any request. Now many updates have their own handler.",
+    "[12] workflows.*:CaseWorkflow*": "A subclass of this abstract base could not run: it lacks today's hooks.",
+}
+"""Why a released call no longer works, by a pattern of the release's number and the fault."""
 
 
 def read_lines(pattern):
@@ -39,21 +53,40 @@ def find_broken_calls(released, today):
     yield from (f"{one} has moved" for place, one in enumerate(before) if now[place : place + 1] != [one])
 
 
-@pytest.mark.parametrize("line", read_lines("python-*.txt"), ids=lambda line: line.partition(":")[0])
-def test_every_released_name_is_imported_from_its_released_module(line):
-    path, _, names = line.partition(":")
-    module = import_module(path)
-    assert [name for name in names.split() if not hasattr(module, name)] == []
+def find_faults(path, released=None):
+    """Say what is wrong with a released name, and with its released parameters if they are given."""
+    try:
+        found = resolve_name(path)
+        if isinstance(found, property):  # an alias that follows a subclass's override
+            found = found.fget(resolve_name(path.rpartition(".")[0]))
+    except (AttributeError, ImportError):
+        return [f"{path} is gone"]
+    if released is None:
+        return []
+    renamed = getattr(found, "released_keywords", {})
+    released = [renamed.get(one, one) for one in released]
+    return [f"{path}: {one}" for one in find_broken_calls(released, describe_parameters(found))]
 
 
-def test_every_released_call_is_accepted_by_keyword_and_by_position():
-    broken = []
-    for path, *released in map(str.split, read_lines("parameters-*.txt")):
-        try:
-            broken += [f"{path}: {one}" for one in find_broken_calls(released, describe_parameters(resolve_name(path)))]
-        except (AttributeError, ImportError):
-            broken.append(f"{path} is gone")
-    assert not broken, "\n".join(broken)
+@cache
+def list_faults(release):
+    faults = []
+    for module, *names in map(str.split, read_lines(f"python-{release}.txt")):
+        faults += [one for name in names for one in find_faults(module + name)]
+    for path, *released in map(str.split, read_lines(f"parameters-{release}.txt")):
+        faults += find_faults(path, released)
+    return [f"{release} {one}" for one in dict.fromkeys(faults)]
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_every_released_name_is_imported_and_every_released_call_is_accepted(release):
+    faults = [one for one in list_faults(release) if not any(fnmatchcase(one, pattern) for pattern in NOT_RESTORED)]
+    assert not faults, "\n".join(faults)
+
+
+@pytest.mark.parametrize("pattern", NOT_RESTORED)
+def test_what_is_listed_as_not_restored_is_still_broken(pattern):
+    assert any(fnmatchcase(one, pattern) for release in RELEASES for one in list_faults(release))
 
 
 @pytest.mark.parametrize(

@@ -300,3 +300,7 @@ def _was_stored_before(step: Step[T], receipt: Receipt) -> bool:
 
 def _measure_payload_bytes(state: object) -> int:
     return len(workflow.payload_converter().to_payload(state).data)
+
+
+# The released name.
+MissingStation = UnhandledStage

@@ -13,6 +13,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import build_decision_content
 from suyton.papers.office import IssuingOffice
+from suyton.ports.compatibility import with_released_methods
 
 if TYPE_CHECKING:
     from suyton.adapters.documents.signing.number_fields import NumberFields
@@ -21,6 +22,7 @@ HANDWRITING_GAP = "\u00a0" * 7
 """Blank space for a few handwritten digits."""
 
 
+@with_released_methods
 class DecisionRenderer:
     """Renders a decision's PDF with Typst, and later fills its number and date into form fields."""
 

@@ -16,6 +16,7 @@ from temporalio.converter import DataConverter, PayloadCodec
 
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.ports import RulebookArchive
+from suyton.ports.compatibility import with_current_names
 
 RULEBOOK_FIELD = "rulebook"
 RULES_HASH_KEY = "rules-sha256"
@@ -38,7 +39,7 @@ class RulesByHashCodec(PayloadCodec):
         self, archive: RulebookArchive, next_codec: PayloadCodec | None = None, run_query: RunQuery = asyncio.to_thread
     ) -> None:
         self._run = run_query
-        self._archive = archive
+        self._archive = with_current_names(archive)
         self.next_codec = next_codec
         self._rules_named = lru_cache(RULES_CACHE_SIZE)(self._read_verified_rules_by_hash)
 

@@ -25,10 +25,12 @@ from suyton.domain.rules.edition import Edition, extract_own_suffix, extract_pac
 from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, RulesBy
+from suyton.ports.compatibility import with_released_methods
 
 BUILT_IN_RULES_DIR = Path(__file__).parent
 
 
+@with_released_methods
 class RulePacks:
     """All packs of one province, oldest first; implements the port ``Rulebooks``."""
 

@@ -62,10 +62,14 @@ class SubjectFile:
     """The record by which the person was asked for."""
     facts: tuple[RecordedFact, ...]
     closed_years: tuple[ClosedYear, ...]
-    linked: LinkedRecords
-    """The records that the facts come from."""
+    linked: LinkedRecords = LinkedRecords(())
+    """The records that the facts come from; by default only ``subject``."""
     is_partial: bool = False
     """Whether the person has further records, which the reader may not read."""
+
+    def __post_init__(self) -> None:
+        if not self.linked.records:
+            object.__setattr__(self, "linked", LinkedRecords((self.subject,)))
 
 
 def group_linked_records(records: Iterable[Subject]) -> dict[str, LinkedRecords]:

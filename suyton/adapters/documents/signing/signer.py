@@ -34,6 +34,7 @@ from suyton.adapters.documents.signing.revocation import require_unrevoked
 from suyton.adapters.documents.signing.trust import TrustFolder, get_common_name
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
+from suyton.ports.compatibility import with_released_keywords
 from suyton.ports.documents import SEAL, SignatureSpec
 
 
@@ -100,6 +101,7 @@ class PadesSigner:
                     asyncio.run(self._time_stamper.async_timestamp(bytes(32), "sha256"))
             return to_domain_certificate(_get_key_certificate(key))
 
+    @with_released_keywords(wish="spec")
     def sign(self, pdf: bytes, spec: SignatureSpec, secret: str) -> bytes:
         """Return the PDF with one more signature; see the port.
 

@@ -18,6 +18,7 @@ from suyton.domain.record.award_names import AwardIdsByName, index_former_names
 from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.ports.compatibility import with_released_methods
 
 _MAX_CACHED_RULEBOOKS = 64
 _CACHES: WeakKeyDictionary[Engine, dict[tuple[str, str], Rulebook]] = WeakKeyDictionary()
@@ -50,6 +51,7 @@ def read_former_award_names(session: Session, standing_body_id: str) -> AwardIds
     return names
 
 
+@with_released_methods
 class SqlRulebookArchive(Queries):
     def get_former_award_names(self, standing_body_id: str) -> AwardIdsByName:
         with self._transactions.open_read_session() as session:
@@ -96,6 +98,10 @@ class SqlRulebookArchive(Queries):
                 used = session.execute(select(row.pack_id, row.pack_sha256).distinct())
                 found |= {(edition, sha256) for edition, sha256 in used}
             return frozenset(found)
+
+    # The released name.
+    def newest(self) -> Rulebook | None:
+        return self._find_first_value(select(RulebookRow.content).order_by(RulebookRow.kept_at.desc()).limit(1))
 
 
 def read_case_rulebook(session: Session, case: Nomination) -> Rulebook:

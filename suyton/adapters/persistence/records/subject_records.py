@@ -298,6 +298,13 @@ class SqlSubjectRecords(Queries):
                 _save_fact_step(session, records[copy.subject_id], step)
             return receipt
 
+    # The released name.
+    def records(self, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
+        query = SELECT_SUBJECTS.where((SubjectRow.unit_id if with_people else SubjectRow.id).in_(unit_ids))
+        with self._transactions.open_read_session() as session:
+            subjects = _read_sorted_subjects(session, query)
+        return tuple(self.read_records(subjects))
+
 
 def _save_fact_step(session: Session, subject: Subject, step: Step[RecordedFact]) -> Receipt:
     head, row = lock_audit_chain(session, subject.chain), session.get_one(FactRow, step.state.id)
