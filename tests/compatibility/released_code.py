@@ -10,8 +10,8 @@ import pytest
 
 from tests.architecture.source import ROOT
 
-RELEASES = ("7c61bc3c", "f2746246", "a04f0b00", "c43c46d5", "bf03d0b9")
-FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, FIFTH_RELEASE = RELEASES
+RELEASES = ("7c61bc3c", "f2746246", "a04f0b00", "c43c46d5", "bf03d0b9", "1bdef968")
+FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, FIFTH_RELEASE, SIXTH_RELEASE = RELEASES
 PATHS = ("activities", "api", "suyton", "workflows", "worker.py", "docs/recount.py", "docs/check-case-file.mjs")
 
 

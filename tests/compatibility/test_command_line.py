@@ -1,7 +1,7 @@
 """Released command lines keep working.
 
-``commands-2.txt`` was recorded from the argparse parser of f2746246; ``-3`` (a04f0b00), ``-4`` (c43c46d5) and ``-5``
-(bf03d0b9) were recorded with ``describe``.
+``commands-N.txt`` describes the Nth of ``RELEASES``. The second was recorded from its argparse parser, and the later
+ones with ``describe``.
 """
 
 import subprocess

@@ -1,7 +1,7 @@
 """A client that was written against a released version of the API keeps working.
 
-``openapi-1.json.xz`` (7c61bc3c), ``-2`` (f2746246), ``-3`` (a04f0b00), ``-4`` (c43c46d5) and ``-5`` (bf03d0b9) are the
-OpenAPI documents of the releases, without examples and descriptions. Never regenerate them.
+``openapi-N.json.xz`` is the OpenAPI document of the Nth of ``RELEASES``, without examples and descriptions. Never
+regenerate these files.
 """
 
 import json

@@ -10,6 +10,11 @@ Each archive is the embedded service's folder. Never regenerate them.
   it was on hold, and the hold is cleared. And the service was stopped while a draft decision was signalling its 80
   nominations.
 - ``var-5.tar.xz`` of bf03d0b9 has nominations at every stage.
+- ``var-6.tar.xz`` of 1bdef968 has nominations at every stage but the opinions after the council. Three went back and
+  lost their deadline, and two of them had further acts. Two refused cases have an open complaint and an open
+  consultation. One round's scores were corrected during its ballot, which is still open, and another's after the count.
+
+The timers of these folders fall due soon after they were made. A test must pass both before and after that.
 """
 
 import os
@@ -44,6 +49,7 @@ DEMOS = {
     "var-3": ("son-ha", 2026),
     "var-4": ("son-ha", 2026),
     "var-5": ("son-ha", 2026),
+    "var-6": ("son-ha", 2026),
 }
 """By archive: the province, and the year of its open nominations."""
 CASES_IN_COUNCIL = {
@@ -52,11 +58,12 @@ CASES_IN_COUNCIL = {
     "var-3": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
     "var-4": ("so-nong-nghiep", "2026.so-nong-nghiep.national_emulation_fighter.so-nong-nghiep-ba-ho-ngoc-giang"),
     "var-5": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
+    "var-6": ("so-cong-thuong", "2026.kinh-te.so-cong-thuong.provincial_certificate_of_merit"),
 }
 """By archive: a unit's login, and its nomination."""
 LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
-RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}, "var-5": set()}
+RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}, "var-5": set(), "var-6": set()}
 """By archive: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
 KILLED_WHILE_UPGRADING = "var-2"
 INTERRUPTED_DRAFT = "d-63fbc4a195"

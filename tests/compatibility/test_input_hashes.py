@@ -1,8 +1,7 @@
 """A request that is sent again across an upgrade has the input hash that the earlier version stored.
 
-``input-hashes-2.json`` (f2746246), ``-3`` (a04f0b00), ``-4`` (c43c46d5) and ``-5`` (bf03d0b9) have, for each request of
-the release, the start of the hash that the release computed and the input. If a test fails for a new field, give that
-field ``metadata=HASHED_IF_SET``; never change the files.
+``input-hashes-N.json`` has, for each request of the Nth of ``RELEASES``, the start of the hash that the release computed
+and the input. If a test fails for a new field, give that field ``metadata=HASHED_IF_SET``; never change the files.
 """
 
 import json

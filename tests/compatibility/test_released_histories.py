@@ -1,7 +1,7 @@
-"""Every run of 1.1.0 to 1.3.0 that never needed a repair replays on today's code.
+"""Every run of 1.1.0 or later that never needed a repair replays on today's code.
 
-``histories-3.tar.xz``, ``-4`` and ``-5`` hold what ``tests.replay.record`` recorded with the code of a04f0b00, c43c46d5
-and bf03d0b9. Never regenerate them.
+``histories-N.tar.xz`` holds what ``tests.replay.record`` recorded with the code of the Nth of ``RELEASES``. Never
+regenerate these files.
 """
 
 import tarfile
@@ -26,12 +26,8 @@ async def read_histories(archive_name):
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize(
-    ("archive_name", "repaired"),
-    [("histories-3", CAUGHT_UP_AFTER_DATA_LOSS), ("histories-4", CAUGHT_UP_AFTER_DATA_LOSS), ("histories-5", set())],
-    ids=["histories-3", "histories-4", "histories-5"],
-)
-async def test_a_released_run_replays_unless_it_was_repaired(archive_name, repaired):
+@pytest.mark.parametrize("archive_name", ["histories-3", "histories-4", "histories-5", "histories-6"])
+async def test_a_released_run_replays_unless_it_was_repaired(archive_name):
     replayer = Replayer(
         workflows=WORKFLOWS,
         data_converter=DATA_CONVERTER,
@@ -40,4 +36,4 @@ async def test_a_released_run_replays_unless_it_was_repaired(archive_name, repai
     )
     async with replayer.workflow_replay_iterator(read_histories(archive_name)) as results:
         failed = {result.history.workflow_id async for result in results if result.replay_failure}
-    assert failed == repaired
+    assert failed == (CAUGHT_UP_AFTER_DATA_LOSS if archive_name in {"histories-3", "histories-4"} else set())

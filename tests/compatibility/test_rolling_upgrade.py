@@ -28,6 +28,7 @@ from tests.compatibility.released_code import (
     FIFTH_RELEASE,
     FOURTH_RELEASE,
     SECOND_RELEASE,
+    SIXTH_RELEASE,
     THIRD_RELEASE,
     build_release_environment,
     check_out_release,
@@ -127,6 +128,7 @@ VERSIONS_AND_PACKS = {
     THIRD_RELEASE: ("1.1.0", "2026-10.6"),
     FOURTH_RELEASE: ("1.2.0", "2026-10.7"),
     FIFTH_RELEASE: ("1.3.0", "2026-10.7"),
+    SIXTH_RELEASE: ("1.4.0", "2026-10.7"),
 }
 """By commit: the version that the release reports, and the id of its newest rule pack."""
 

@@ -1,0 +1,90 @@
+"""Rounds whose adopted scores are corrected before, during and after the bloc's vote."""
+
+from decimal import Decimal
+
+from suyton.domain.nomination.requests import AnswerComplaint, Complain
+from suyton.domain.round.ballot import is_result_contested, list_ended_for_not_leading
+from suyton.domain.round.requests import AdoptScores
+from suyton.domain.round.score_table import FinalScore
+from suyton.domain.rules.terms import TieRule
+from tests.factories.blanks import FLAG
+from tests.paths.tie import tie_in_bloc
+from tests.support.case_driver import FIRST, SECOND
+from tests.support.office import Office
+
+
+async def _correct_score(office: Office, unit: str, score: int) -> None:
+    """Correct one unit's score, with the fields that the API looks up."""
+    nominations = office.database.cases.nominations_of_round(office.round_id)
+    correction = AdoptScores(
+        office.leader,
+        (FinalScore(unit, Decimal(score), "Cộng sai"),),
+        reason="Cộng sai điểm",
+        is_contested=is_result_contested(nominations),
+        passed_over=list_ended_for_not_leading(nominations),
+    )
+    await office.send_update(office.round_chain, correction)
+
+
+async def _propose_flags(office: Office) -> list[str]:
+    """Have the two best units propose themselves for the flag, and the third for a certificate."""
+    await office.open_round()
+    names = [await office.propose(unit, FLAG) for unit in (FIRST, SECOND)]
+    names.append(await office.propose(office.units[2]))
+    await office.score_units()
+    return names
+
+
+async def _vote_afresh(office: Office, nomination: str) -> None:
+    await office.open_ballot()
+    await office.wait_for_stage(nomination, "in_ballot")
+    await office.endorse_in_bloc(nomination)
+
+
+async def corrected_before_the_vote(office: Office) -> None:
+    former, leader, certificate = await _propose_flags(office)
+    await _correct_score(office, SECOND, 99)
+    await office.put_to_vote(leader, certificate)
+    await office.wait_for_stage(former, "not_acclaimed")
+    await office.endorse_in_bloc(leader, certificate)
+    await office.send_to_appraisal(leader, certificate)
+
+
+async def corrected_during_the_vote(office: Office) -> None:
+    """The former leader is taken off the ballot, and the new one gets a fresh ballot."""
+    former, leader, certificate = await _propose_flags(office)
+    await office.put_to_vote(former, certificate)
+    await office.wait_for_stage(leader, "not_acclaimed")
+    await office.wait_for_workflow_end(leader)
+    await office.cast_votes(office.officers[:2], [former, certificate])
+    await _correct_score(office, SECOND, 99)
+    await office.wait_for_stage(former, "not_acclaimed")
+    await office.relay_messages()  # the new leader's workflow has ended
+    await office.wait_for_stage(leader, "awaiting_fresh_ballot")
+    await office.track_run(leader)
+    await office.cast_votes(office.officers[2:], [certificate])
+    await office.wait_for_stage(certificate, "acclaimed")
+    await _vote_afresh(office, leader)
+    await office.send_to_appraisal(leader, certificate)
+
+
+async def corrected_during_a_tie(office: Office) -> None:
+    first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
+    await _correct_score(office, SECOND, 99)
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    await office.cast_second_votes(f"{office.round_id}.b2", office.officers, {first: 1, second: len(office.officers)})
+    await office.wait_for_stage(second, "acclaimed")
+    await office.wait_for_stage(first, "not_acclaimed")
+    await office.send_to_appraisal(second)
+
+
+async def corrected_after_the_vote(office: Office) -> None:
+    """The runner-up's complaint is upheld after the count. Its score is corrected, and the bloc votes on it."""
+    former, leader, certificate = await _propose_flags(office)
+    await office.put_to_vote(former, certificate)
+    await office.endorse_in_bloc(former, certificate)
+    await office.reopen_nomination(leader, Complain(office.officer(SECOND), "Cộng sai điểm"))
+    await office.reopen_nomination(leader, AnswerComplaint(office.standing, upheld=True, reason="Đúng"))
+    await _correct_score(office, SECOND, 99)
+    await _vote_afresh(office, leader)
+    await office.send_to_appraisal(leader, certificate)
