@@ -16,6 +16,7 @@ options = parser.parse_args()
 offset = options.time.replace(tzinfo=options.time.tzinfo or HANOI).timestamp() - time.time()
 path = os.pathsep.join(filter(None, (str(Path(__file__).parent), os.environ.get("PYTHONPATH"))))
 environ = os.environ | {"PYTHONPATH": path, "TEST_CLOCK_OFFSET": str(round(offset))}
+environ["TEST_CLOCK_MOVED_AT_NS"] = str(time.time_ns())
 # time_machine is also a pytest plugin, and pytest warns that it was imported early.
 environ["PYTEST_ADDOPTS"] = environ.get("PYTEST_ADDOPTS", "") + " -W ignore::pytest.PytestAssertRewriteWarning"
 os.execvpe(options.program, [options.program, *options.arguments], environ)

@@ -1,7 +1,7 @@
 """Move the clock of every Python process that ``python -m tests.clock`` starts.
 
 A Temporal server's clock cannot be set, so the times that it reports are moved as they arrive. Its schedules, the
-times of files and sandboxed subprocesses keep the real clock.
+timers that it has stored before, the times of files and sandboxed subprocesses keep the real clock.
 """
 
 import os
@@ -13,13 +13,15 @@ import time_machine
 from google.protobuf.timestamp_pb2 import Timestamp
 from temporalio.worker._workflow_instance import _WorkflowInstanceImpl
 
-OFFSET = int(os.environ["TEST_CLOCK_OFFSET"])
+OFFSET, MOVED_AT_NS = int(os.environ["TEST_CLOCK_OFFSET"]), int(os.environ["TEST_CLOCK_MOVED_AT_NS"])
 to_datetime, workflow_time_ns = Timestamp.ToDatetime, _WorkflowInstanceImpl.workflow_time_ns
 
 
 def get_moved_workflow_time_ns(instance):
-    is_recorded_history = instance.workflow_info().namespace == "ReplayNamespace"
-    return workflow_time_ns(instance) + (0 if is_recorded_history else OFFSET * 10**9)
+    """Move the time of new events only, so that a recorded history or a released folder replays as it ran."""
+    now = workflow_time_ns(instance)
+    is_recorded = now < MOVED_AT_NS or instance.workflow_info().namespace == "ReplayNamespace"
+    return now if is_recorded else now + OFFSET * 10**9
 
 
 if "tests.simulation" not in sys.orig_argv:  # it has a calendar of its own
