@@ -3,7 +3,7 @@
 ``python -m bench --against COMMIT`` runs this checkout and another version at the same time, and
 compares their counts and CPU time. ``python -m bench --help`` lists the options of both.
 
-``python -m bench start [COMMIT]`` measures the imports and a restart, beside those of COMMIT.
+``python -m bench start [COMMIT]`` measures the imports, ``create_app`` and a restart, beside those of COMMIT.
 
 ``python -m bench december`` measures acts on cold and warm cases among 15,000 open ones.
 

@@ -1,4 +1,4 @@
-"""What starting costs: the imports, compared with the libraries alone, and a restart of ``make run``."""
+"""What starting costs: the imports and ``create_app``, compared with the libraries alone, and a restart of ``make run``."""
 
 import os
 import signal
@@ -13,24 +13,63 @@ import httpx
 
 from bench.against import checked_out
 from bench.measuring import MACHINE, row, seconds_of, temporary_home
+from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.process import PROJECT_ROOT, find_free_port
+from tests.factories.process_tree import processor_seconds
+from tests.fixtures.province import PASSWORD
 
 RUNS = 3
 LIBRARIES = "fastapi, sqlalchemy.orm, temporalio.client, jinja2"
-IMPORT = "import {}, time; print(time.process_time(), open('/proc/self/statm').read().split()[1])"
+CREATE_APP = """
+import asyncio
+from api.app import create_app
+from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.settings import Settings
+from temporalio.client import Client
+
+settings = Settings(database_url="sqlite:///never-opened.db", temporal_address="127.0.0.1:1")
+create_app(
+    settings,
+    database=Database.connect(settings.database_url),
+    paperwork=build_decision_pdf_adapters(settings, None),
+    rulebooks=RulePacks.load(overlay=""),
+    client=asyncio.run(Client.connect(settings.temporal_address, lazy=True)),
+)
+"""
+PROGRAMS = {
+    "import libraries": f"import {LIBRARIES}",
+    "import api.app": "import api.app",
+    "with create_app": CREATE_APP,
+    "import worker": "import worker",
+}
+PRINT_COST = "import time; print(time.process_time(), open('/proc/self/statm').read().split()[1])"
+FIRST_READS = ("/tasks", "/nominations", "/rounds", "/sittings", "/decisions", "/units")
 
 Figures = dict[str, float]
 
 
 def _measure_imports(checkout: Path) -> Figures:
     figures: Figures = {}
-    for name, modules in {"libraries": LIBRARIES, "api.app": "api.app", "worker": "worker"}.items():
-        output = subprocess.check_output([sys.executable, "-c", IMPORT.format(modules)], cwd=checkout)
+    for name, program in PROGRAMS.items():
+        output = subprocess.check_output([sys.executable, "-c", f"{program}\n{PRINT_COST}"], cwd=checkout)
         seconds, pages = map(float, output.split())
-        figures[f"import {name}, processor s"] = seconds
-        figures[f"import {name}, times the libraries"] = seconds / figures["import libraries, processor s"]
-        figures[f"import {name}, MB"] = pages * os.sysconf("SC_PAGE_SIZE") / 1e6
+        figures[f"{name}, processor s"] = seconds
+        figures[f"{name}, times the libraries"] = seconds / figures["import libraries, processor s"]
+        figures[f"{name}, MB"] = pages * os.sysconf("SC_PAGE_SIZE") / 1e6
     return figures
+
+
+def _measure_first_requests(http: httpx.Client) -> Figures:
+    def read(*paths: str, **headers: str) -> None:
+        for path in paths:
+            http.get(f"/api/v1{path}", headers=headers).raise_for_status()
+
+    described = seconds_of(lambda: read("/openapi.json"))
+    token = http.post("/api/v1/tokens", data={"login": STANDING_OFFICER, "password": PASSWORD}).text.strip()
+    listed = seconds_of(lambda: read(*FIRST_READS, Authorization=f"Bearer {token}"))
+    return {"first OpenAPI document, s": described, f"first reads of {len(FIRST_READS)} lists, s": listed}
 
 
 def _measure_start(checkout: Path, home: Path) -> Figures:
@@ -44,9 +83,11 @@ def _measure_start(checkout: Path, home: Path) -> Figures:
             while service.poll() is None:
                 with suppress(httpx.ConnectError):
                     http.get("/sign-in").raise_for_status()
-                    ready = time.perf_counter() - begun
-                    described = seconds_of(lambda: http.get("/api/v1/openapi.json").raise_for_status())
-                    return {"restart until the first page, s": ready, "first OpenAPI document, s": described}
+                    return {
+                        "restart until the first page, s": time.perf_counter() - begun,
+                        "  processor s, with Temporal": processor_seconds({"serve": service.pid})["serve"],
+                        **_measure_first_requests(http),
+                    }
                 time.sleep(0.1)
         finally:
             service.send_signal(signal.SIGINT)
@@ -64,4 +105,4 @@ def report(*versions: str) -> None:
         runs = [[_measure_imports(one) | _measure_start(one, home) for one, home in homes] for _ in range(RUNS)]
     print(f"{MACHINE}\n\n{row('', 'this', *versions)}")
     for name in runs[0][0]:
-        print(row(name, *(median(one[name] for one in own) for own in zip(*runs, strict=True)), digits=1))
+        print(row(name, *(median(one[name] for one in own) for own in zip(*runs, strict=True)), digits=2))
