@@ -6,6 +6,8 @@ from collections.abc import AsyncIterator, Collection, Mapping
 from datetime import UTC, datetime
 from typing import cast
 
+import pytest
+
 from api.services.background import live_updates
 from api.services.background.live_updates import ChangeWatcher, LiveUpdate
 from suyton.adapters.persistence.queries.change_queries import ChangeQueries
@@ -60,6 +62,7 @@ async def test_many_listeners_share_one_query_and_receive_only_what_is_theirs():
     running.cancel()
 
 
+@pytest.mark.slow
 async def test_a_task_whose_number_was_given_early_and_came_late_is_delivered_once():
     repository = Register()
     changes = ChangeWatcher(cast(ChangeQueries, repository))

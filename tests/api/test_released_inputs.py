@@ -5,6 +5,8 @@ import lzma
 import re
 from pathlib import Path
 
+import pytest
+
 from api.web.openapi import accept_uploaded_references
 from suyton.domain.errors import CaseChanged
 from suyton.domain.procedure import Act
@@ -51,6 +53,7 @@ def strip_texts(schema):
     return sorted(map(strip_texts, schema), key=str) if isinstance(schema, list) else schema
 
 
+@pytest.mark.slow
 async def test_each_act_keeps_its_input_hash(standing_body, monkeypatch):
     found, today = {}, await standing_body.read("/openapi.json")
 

@@ -57,6 +57,7 @@ def add_cases(database: Database, numbers: range) -> None:
         repository.record_decision(samples.drafted((signing.state,), f"d-{number}"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("login", LISTS)
 async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_database, tmp_path, login, monkeypatch):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import httpx
+import pytest
 from jinja2 import DictLoader, Environment, FileSystemLoader
 
 from api.app import warm_up
@@ -10,6 +11,7 @@ from api.web.templating import TEMPLATES, CompiledTemplates, get_jinja_environme
 from tests.support.in_process import build_app
 
 
+@pytest.mark.slow
 async def test_no_template_is_read_once_the_application_is_warm(sqlite_database, tmp_path):
     app = await build_app(sqlite_database, tmp_path)
     environment = get_jinja_environment().overlay()

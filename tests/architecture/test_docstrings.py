@@ -4,6 +4,8 @@ import ast
 import re
 from collections import defaultdict
 
+import pytest
+
 from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, sources
 
 CODE_NAME = re.compile(r"[A-Z][a-z]+[A-Z]\w*|[A-Za-z]*_\w+")
@@ -33,6 +35,7 @@ def list_words_outside_docstrings(source):
     return set(re.findall(r"\w+", " ".join(texts)))
 
 
+@pytest.mark.slow
 def test_every_cited_name_stands_in_the_code():
     words = {word for source in sources(*PRODUCT) for word in list_words_outside_docstrings(source)}
     words |= {

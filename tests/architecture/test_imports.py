@@ -8,6 +8,7 @@ from importlib.metadata import packages_distributions
 from pathlib import Path
 
 import grimp
+import pytest
 from importlinter.cli import lint_imports
 
 from tests.architecture.source import PRODUCT, ROOT, sources
@@ -27,6 +28,7 @@ def list_package_names(requirements):
     return {re.split(r"[^\w.-]", one)[0].lower().replace("_", "-") for one in requirements}
 
 
+@pytest.mark.slow
 def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
     """The benchmarks also use the tests' factories, which are held to the same rule."""
     declared = list_package_names(PROJECT["dependencies"])

@@ -49,6 +49,7 @@ def test_a_handlers_parameter_is_named_for_what_it_is(name):
     assert not named
 
 
+@pytest.mark.slow
 def test_tests_are_sentences():
     """Three words at least: what is tested, and what is expected of it."""
     short = [

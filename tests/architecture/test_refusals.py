@@ -3,6 +3,8 @@
 import ast
 from string import Formatter
 
+import pytest
+
 from suyton.domain.errors import ALL_ERRORS, DomainError
 from suyton.wording import Wording
 from tests.architecture.source import PRODUCT, Source, sources
@@ -16,6 +18,7 @@ def facts_needed(kind: type[DomainError]) -> set[str]:
     return {name for _, name, _, _ in Formatter().parse(SENTENCES[f"error.{kind.code}"]) if name}
 
 
+@pytest.mark.slow
 def test_no_refusal_is_declared_outside_the_table():
     elsewhere = [
         f"{source.place(node)} {node.name}"

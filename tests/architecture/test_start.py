@@ -4,6 +4,8 @@ import json
 import subprocess
 import sys
 
+import pytest
+
 from tests.architecture.source import ROOT
 
 LAZY = {
@@ -19,6 +21,7 @@ print(json.dumps([*sys.modules]))
 """
 
 
+@pytest.mark.slow
 def test_importing_the_api_and_the_worker_loads_no_lazy_library():
     modules = json.loads(subprocess.check_output([sys.executable, "-c", PROGRAM], cwd=ROOT))
     assert LAZY.intersection(modules) == set()

@@ -59,6 +59,7 @@ def test_no_path_of_a_machine_is_named(tracked_texts):
     assert not found
 
 
+@pytest.mark.slow
 def test_nothing_is_left_to_do_in_a_comment(tracked_texts):
     found = [
         f"{name}:{number}"

@@ -108,6 +108,7 @@ def test_a_version_that_does_not_exist_is_named():
         pass
 
 
+@pytest.mark.slow
 def test_the_last_voter_of_a_benchmarks_ballot_waits_for_no_count(tmp_path):
     ballot = new_ballot(3, 1)
     with migrated(tmp_path) as database:

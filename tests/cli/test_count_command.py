@@ -130,6 +130,7 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
     assert verify_published_count(count).findings, "a file that can be read is examined"
 
 
+@pytest.mark.slow
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
     command = suyton("verify", "count", _file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig")))
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}

@@ -2,11 +2,14 @@
 
 from dataclasses import is_dataclass
 
+import pytest
+
 from api.web.openapi import STORED_DOCUMENT, load_openapi_document
 from tests.compatibility.client_stubs import STUBS, render_stubs
 from tests.compatibility.published_names import TRAVELLING, build_current_document, list_current_names, read_snapshot
 
 
+@pytest.mark.slow
 async def test_the_stored_openapi_document_is_the_one_that_the_routes_give():
     is_current = await build_current_document() == STORED_DOCUMENT.read_bytes()  # too long for pytest to show
     assert is_current, "run `make names`"

@@ -100,6 +100,7 @@ def format_time_in(**delay):
     return f"{datetime.now(HANOI) + timedelta(**delay):%Y-%m-%dT%H:%M}"
 
 
+@pytest.mark.slow
 async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http):
     year, queries, tomorrow = get_this_year(), site.database.case_queries, format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"

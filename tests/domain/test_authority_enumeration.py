@@ -94,6 +94,7 @@ WITHOUT_POWER = {
 }
 
 
+@pytest.mark.slow
 @each_of(
     {f"{noun}, {kind}, {role}": (noun, kind, role) for noun, kind, role in product(CASE_TYPES, WITHOUT_POWER, PEOPLE)}
 )

@@ -6,6 +6,7 @@ from pathlib import Path
 from pkgutil import walk_packages
 
 import jsonschema
+import pytest
 
 import suyton.domain
 from suyton.domain.case_types import PROCEDURES
@@ -34,6 +35,7 @@ def test_what_the_repository_enters_by_itself_has_a_type_too():
     assert tags <= {*KINDS}
 
 
+@pytest.mark.slow
 def test_no_two_types_are_alike_and_each_has_a_schema():
     assert len({*KINDS}) == len(KINDS)
     for kind in KINDS:

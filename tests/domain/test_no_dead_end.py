@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import pytest
 from hypothesis import Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
@@ -188,7 +189,7 @@ ACaseOnItsWay.TestCase.settings = settings(
     report_multiple_bugs=False,
     phases=(Phase.generate, Phase.shrink),
 )
-TestACaseOnItsWay = ACaseOnItsWay.TestCase
+TestACaseOnItsWay = pytest.mark.slow(ACaseOnItsWay.TestCase)
 
 
 class ADraftOnPaper(ACaseOnItsWay):
@@ -210,4 +211,4 @@ class ADraftOnPaper(ACaseOnItsWay):
 
 
 ADraftOnPaper.TestCase.settings = ACaseOnItsWay.TestCase.settings
-TestADraftOnPaper = ADraftOnPaper.TestCase
+TestADraftOnPaper = pytest.mark.slow(ADraftOnPaper.TestCase)

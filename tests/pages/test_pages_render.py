@@ -30,6 +30,7 @@ def test_the_walk_goes_with_every_role_there_is():
     assert walked == known
 
 
+@pytest.mark.slow
 @pytest.mark.longest
 @pytest.mark.parametrize(
     ("language", "login"), [pytest.param(*walk, marks=WALK_MARKS.get(walk, pytest.mark.exhaustive)) for walk in WALKS]

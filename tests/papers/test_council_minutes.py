@@ -34,6 +34,7 @@ def read_minutes(sitting, *entries):
     return by_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
 
 
+@pytest.mark.slow
 def test_a_short_table_of_votes_stays_on_one_page():
     content = build_council_minutes(SITTING, OFFICE, AWARDS, SittingTimeline(), SECRETARIES)
     line = content["lines"][0]

@@ -37,6 +37,7 @@ def simulate(*options):
     return int(re.search(r"took (\d+) of", printed)[1])
 
 
+@pytest.mark.slow
 @pytest.mark.longest
 @pytest.mark.timeout(900)
 def test_no_invariant_breaks_in_a_short_run_on_sqlite():

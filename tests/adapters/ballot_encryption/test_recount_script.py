@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
@@ -105,6 +106,7 @@ def counts(draw: Any) -> PublishedCount:
     return lay_open(held, paper_hashes, tuple(papers), tuple(opinions), ranking)
 
 
+@pytest.mark.slow
 @given(counts())
 def test_the_script_counts_every_ballot_as_the_service_does(published_count):
     document = json.loads(serialize_published_count(published_count))

@@ -145,6 +145,7 @@ def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path):
         TypstRenderer(tmp_path / "none")
 
 
+@pytest.mark.slow
 def test_concurrent_renderings_do_not_mix():
     contents = [paper_content(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
     alone = [render_paper(content) for content in contents]

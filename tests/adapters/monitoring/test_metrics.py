@@ -35,6 +35,7 @@ def list_queries() -> Iterator[str]:
     yield from (target["expr"] for panel in panels for target in panel.get("targets", ()))
 
 
+@pytest.mark.slow
 def test_every_metric_that_is_queried_is_served_with_its_labels(watched):
     served: dict[str, set[str]] = {}
     for family in text_string_to_metric_families(watched.figures):
@@ -69,6 +70,7 @@ def test_every_alert_says_what_is_wrong_and_what_to_do():
         assert rule["labels"]["severity"] in {"critical", "warning", "info"}
 
 
+@pytest.mark.slow
 def test_requests_are_labelled_by_their_route_and_refusals_by_their_code(watched):
     route = '{method="POST",route="/api/v1/rounds/{round_id}/scoring-extension",status="422"}'
     # How often depends on what else this process has done.

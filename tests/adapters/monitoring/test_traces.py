@@ -1,5 +1,6 @@
 """An act is one trace from request to database row, and no trace reveals who did what or why."""
 
+import pytest
 from opentelemetry.sdk.trace import ReadableSpan
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.trace import SpanContext
@@ -18,6 +19,7 @@ WAY = (
 )
 
 
+@pytest.mark.slow
 def test_an_act_is_one_trace_from_its_request_to_its_row(watched):
     spans = {span.context.span_id: span for span in watched.spans}
 
@@ -34,6 +36,7 @@ def test_an_act_is_one_trace_from_its_request_to_its_row(watched):
     assert WAY in entries
 
 
+@pytest.mark.slow
 def test_a_refused_act_is_not_an_error_of_the_service(watched):
     refused = [span for span in watched.spans if span.name == EXTENSION][1]
     assert refused.attributes
@@ -41,6 +44,7 @@ def test_a_refused_act_is_not_an_error_of_the_service(watched):
     assert refused.status.is_ok or refused.status.is_unset
 
 
+@pytest.mark.slow
 def test_a_trace_contains_no_names_and_no_user_input(watched):
     exported = "\n".join(span.to_json(None) for span in watched.spans)
     people = {officer.account.name for officer in province_file().officers}

@@ -36,6 +36,7 @@ def find_table(path):
     return table
 
 
+@pytest.mark.slow
 def test_the_parser_asks_for_the_keys_of_the_reference_and_no_others(monkeypatch):
     asked = {}
 

@@ -92,6 +92,7 @@ def test_an_overlay_sets_only_what_it_names():
     assert ours.bloc_ballot.threshold == plain.bloc_ballot.threshold
 
 
+@pytest.mark.slow
 def test_the_fingerprint_tells_rules_apart_and_ignores_layout(rule_files):
     pack = rule_files.home / "packs" / "2024-01" / "pack.toml"
     before = rule_files.load().select_rulebook_for_year(2023).pack_sha256

@@ -92,6 +92,7 @@ def test_the_order_of_a_date_in_an_ods_file_is_that_of_its_text(shown, style):
     assert page.rows[1][1].date_style == style
 
 
+@pytest.mark.slow
 @FEW_EXAMPLES
 @given(
     st.lists(st.dates(date(1960, 1, 1), date(2000, 1, 1)), max_size=5), st.sampled_from(["mm/dd/yyyy", EXCELS_DEFAULT])
@@ -106,6 +107,7 @@ def test_dates_typed_into_an_american_excel_are_read_as_they_were_meant(days, nu
     assert pick(filled, "birth") == [f"{one:%d/%m/%Y}" for one in meant]
 
 
+@pytest.mark.slow
 @FEW_EXAMPLES
 @given(
     st.sampled_from(

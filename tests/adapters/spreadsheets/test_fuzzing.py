@@ -8,6 +8,7 @@ import os
 from contextlib import suppress
 from io import BytesIO, StringIO
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -92,6 +93,7 @@ def test_any_xlsx_cells_are_read_or_refused(cells):
     check_pages(build_xlsx_row(cells))
 
 
+@pytest.mark.slow
 @fuzz
 @given(st.binary() | join_some("sep=", *'\t;,"\r\n?a', st.text(max_size=2), most=20).map(str.encode))
 def test_any_text_is_read_or_refused(content):

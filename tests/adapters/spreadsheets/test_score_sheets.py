@@ -86,6 +86,7 @@ filled = st.tuples(
 )
 
 
+@pytest.mark.slow
 @given(filled)
 @settings(max_examples=40, deadline=None)
 def test_what_is_exported_is_imported_again(lines):

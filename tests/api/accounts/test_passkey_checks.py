@@ -106,6 +106,7 @@ def asks_for_key(answer: httpx.Response) -> bool:
     return "application/problem" in answer.headers["content-type"] and read_problem(answer) == (403, "key_needed")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("noun", PLACES)
 async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(visitor, noun):
     acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]

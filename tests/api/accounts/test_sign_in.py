@@ -148,6 +148,7 @@ async def test_the_addresses_of_one_ipv6_subnet_guess_as_one(client_without_temp
     assert statuses == [{401: 1}] * HEARD + [{429: 1}]
 
 
+@pytest.mark.slow
 async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(client_without_temporal):
     own = someone_at("203.0.113.1", client_without_temporal)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303

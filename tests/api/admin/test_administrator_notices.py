@@ -51,6 +51,7 @@ def back_up(sqlite_url, tmp_path):
     return lambda folder, *flags: run(["backup", str(tmp_path / folder), *flags], environ)
 
 
+@pytest.mark.slow
 async def test_a_failed_backup_is_mailed_once_and_again_only_if_it_recurs(notices, back_up, sqlite_database):
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     sqlite_database.emails.save_preferences(EmailPreferences("quan-tri", "an@example.vn", "en", long_ago))
@@ -73,6 +74,7 @@ async def test_the_notice_leads_to_the_cause_which_the_public_does_not_see(app, 
         assert "a-file" in (await visitor.get("/condition")).text
 
 
+@pytest.mark.slow
 async def test_only_a_passed_check_of_the_newest_backup_ends_the_notice_of_a_failed_one(notices, back_up, tmp_path):
     back_up("backups")
     [newest] = (tmp_path / "backups").glob("2*")

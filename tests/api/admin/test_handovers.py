@@ -39,6 +39,7 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
     return state
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:'count' is passed as positional:DeprecationWarning:bagit")  # on Python 3.13
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     client_without_temporal, unit, admin, sqlite_database, tmp_path

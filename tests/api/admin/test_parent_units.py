@@ -65,6 +65,7 @@ async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(client_withou
     assert (await parent.act(*fact)).status_code == 404
 
 
+@pytest.mark.slow
 async def test_the_list_of_units_sets_parents(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
 

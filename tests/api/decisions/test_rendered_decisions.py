@@ -151,6 +151,7 @@ def issued_merit(played: Service) -> Decision:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
 async def test_only_who_prints_them_gets_certificates_over_http(service_after_story, anonymous_client, kind):
     merit = issued_merit(service_after_story)
@@ -163,6 +164,7 @@ async def test_only_who_prints_them_gets_certificates_over_http(service_after_st
         assert read_problem(answer) == (403, "not_authorised"), login
 
 
+@pytest.mark.slow
 async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_after_story, anonymous_client):
     merit = issued_merit(service_after_story)
     answer = await (await sign_in_client(anonymous_client, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
@@ -173,6 +175,7 @@ async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_aft
     assert last.merit in " ".join(page.extract_text().split())
 
 
+@pytest.mark.slow
 async def test_a_page_leads_to_certificates_only_for_who_prints_them(service_after_story):
     merit = issued_merit(service_after_story)
     page = f"/decisions/{merit.id}"

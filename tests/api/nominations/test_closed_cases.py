@@ -16,6 +16,8 @@ from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import Service
 
+pytestmark = pytest.mark.slow
+
 NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
 
 

@@ -47,6 +47,7 @@ async def proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
     }
 
 
+@pytest.mark.slow
 async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
     unit = await sign_in_client(client, "so-y-te")
     body, key = await proposal(unit, "so-y-te", FLAG), make_unique_key()
@@ -169,6 +170,7 @@ async def test_a_paper_that_was_never_handed_in_is_refused(client):
     assert read_problem(await unit.act("/nominations", body)) == (422, "document_missing")
 
 
+@pytest.mark.slow
 async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     unit = await sign_in_client(client, "so-khoa-hoc")
     body = await proposal(unit, "so-khoa-hoc")

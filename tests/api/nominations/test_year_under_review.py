@@ -42,6 +42,7 @@ def fill_defaults(office, own_rules=None, **fields):
     )
 
 
+@pytest.mark.slow
 async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_say_otherwise(january):
     office, _ = january
     deed = {"award_id": MERIT, "kind": CommendationKind.SUDDEN, "achievement_name": "Cứu người"}
@@ -64,6 +65,7 @@ async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_s
     )  # an earlier year's allowance needs a date
 
 
+@pytest.mark.slow
 async def test_of_two_open_rounds_a_proposal_and_a_list_take_that_of_the_open_year(january):
     office, client = january
     for year in (2026, 2027):

@@ -13,6 +13,8 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def hall(database: Database, tmp_path: Path) -> Hall:

@@ -189,6 +189,7 @@ def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
             assert counted.result in {LineResult.CARRIED, LineResult.OVER_QUOTA, LineResult.TIE_LOST}
 
 
+@pytest.mark.slow
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))
 def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler):
     slate, electorate, papers = vote
@@ -214,6 +215,7 @@ def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_on
         assert all(winner.yes > loser.yes for winner in carried for loser in cut)
 
 
+@pytest.mark.slow
 @given(votes(), st.data())
 def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     slate, electorate, papers = vote

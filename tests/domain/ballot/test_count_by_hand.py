@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
+import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
@@ -150,6 +151,7 @@ def hand_outcome(election: Election, box: Ballot, papers: Sequence[Choices]) -> 
     return results_of(papers, units, standing(box.slate), copied(box), election.rank)
 
 
+@pytest.mark.slow
 @given(elections())
 def test_papers_lines_and_ties_come_out_as_by_hand(election):
     box = election.box
@@ -158,6 +160,7 @@ def test_papers_lines_and_ties_come_out_as_by_hand(election):
     assert outcome(tally) == hand_outcome(election, box, papers)
 
 
+@pytest.mark.slow
 @given(elections())
 def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_line(election):
     box = election.box
@@ -217,6 +220,7 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
     )
 
 
+@pytest.mark.slow
 @given(tied_elections(), st.data())
 def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, data):
     box, order = election.box, ranking(election)

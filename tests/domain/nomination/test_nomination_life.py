@@ -1,5 +1,6 @@
 """Whatever people and processes try, a nomination follows its table or stays as it was."""
 
+import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
@@ -116,9 +117,10 @@ def next_by_route(before: Nomination, act: NominationAct) -> str:
 
 NO_LEAVE = type(TABLE["propose"]["new"])(frozenset(), "", needs_reason=False)
 NominationLife.TestCase.settings = settings(max_examples=60, stateful_step_count=40, deadline=None)
-TestNominationLife = NominationLife.TestCase
+TestNominationLife = pytest.mark.slow(NominationLife.TestCase)
 
 
+@pytest.mark.slow
 def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above():
     moved = set()
     for stage in CLOSED_STAGES:

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -33,6 +34,7 @@ from tests.domain.record.strategies import (
 RANK = {NOT_ELIGIBLE: 0, CANNOT_TELL: 1, ELIGIBLE: 2}
 
 
+@pytest.mark.slow
 @given(records, claims, years)
 def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
     before = RANK[judge_claim(AWARD, record, claim).answer]
@@ -42,6 +44,7 @@ def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
     assert RANK[judge_claim(AWARD, honoured, claim).answer] >= before
 
 
+@pytest.mark.slow
 @given(records, claims, days)
 def test_an_open_hold_blocks_whatever_else_is_on_record(record, claim, since):
     held = replace(record, holds=(*record.holds, RecordedHold("complaint", since)))
@@ -49,6 +52,7 @@ def test_an_open_hold_blocks_whatever_else_is_on_record(record, claim, since):
     assert judge_claim(AWARD, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
 
 
+@pytest.mark.slow
 @given(records, claims, st.frozensets(years))
 def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(record, claim, more):
     before = judge_claim(AWARD, record, claim).answer
@@ -56,6 +60,7 @@ def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(record
     assert before in (CANNOT_TELL, after)
 
 
+@pytest.mark.slow
 @given(records, claims, st.sampled_from(("grassroots", "provincial")), days)
 def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
     used = Initiative("used", "used", scope, day, used_for="elsewhere")
@@ -65,6 +70,7 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
     assert judge_claim(AWARD, more, named).answer is judge_claim(AWARD, record, claim).answer
 
 
+@pytest.mark.slow
 @given(records, claims, st.randoms(use_true_random=False))
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     facts = [(name, values) for name, values in vars(record).items() if isinstance(values, tuple)]
@@ -72,6 +78,7 @@ def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     assert judge_claim(AWARD, other, claim) == judge_claim(AWARD, record, claim)
 
 
+@pytest.mark.slow
 @given(records, claims)
 def test_every_finding_that_does_not_hold_names_what_would_change_it(record, claim):
     for finding in judge_claim(AWARD, record, claim).findings:
@@ -79,6 +86,7 @@ def test_every_finding_that_does_not_hold_names_what_would_change_it(record, cla
         assert bool(finding.would_change) is not (settled or finding.code in UNFIXABLE_FINDING_CODES)
 
 
+@pytest.mark.slow
 @given(records, claims)
 def test_a_cancelled_honour_is_as_if_it_were_never_given(record, claim):
     standing = tuple(one for one in record.honours if not one.cancelled)

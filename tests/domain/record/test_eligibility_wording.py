@@ -17,6 +17,7 @@ WORDING = Wording.load()
 UNFILLED = re.compile(r"\{[a-z_]+\}")
 
 
+@pytest.mark.slow
 @given(records, claims)
 def test_each_finding_is_worded_with_its_own_facts(record, claim):
     for finding in judge_claim(AWARD, record, claim).findings:

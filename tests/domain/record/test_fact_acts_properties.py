@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -30,6 +31,7 @@ contents = st.one_of(
 moves = st.lists(st.tuples(st.integers(0, 4), st.sampled_from((confirm_fact, strike_fact))), max_size=20)
 
 
+@pytest.mark.slow
 @given(st.lists(contents, min_size=5, max_size=5), moves)
 def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_contents, given_moves):
     facts = [

@@ -100,6 +100,7 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, ru
     assert sum(map(len, group_units_by_rank(lines))) == len(lines)
 
 
+@pytest.mark.slow
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
 def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
     lines = [scored(f"u{n}", one) for n, one in enumerate(given_)]

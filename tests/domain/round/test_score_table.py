@@ -166,6 +166,7 @@ def draw_table_and_sheet(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, 
     return table, lines
 
 
+@pytest.mark.slow
 @given(draw_table_and_sheet())
 def test_the_total_is_the_sum_by_kind(drawn):
     table, lines = drawn
@@ -180,6 +181,7 @@ def test_the_total_is_the_sum_by_kind(drawn):
     assert found <= table.total_maximum
 
 
+@pytest.mark.slow
 @given(draw_table_and_sheet(), st.randoms())
 def test_the_order_in_which_lines_are_sent_changes_nothing(drawn, random):
     table, lines = drawn

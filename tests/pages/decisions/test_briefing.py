@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
+import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
@@ -45,6 +46,7 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
         assert "của Hội đồng nhập từ biên bản giấy" in (await open_page(visitor, url)).words
 
 
+@pytest.mark.slow
 async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     queries, sizes = [], {"d-31": 2, "d-32": 40}
@@ -111,6 +113,7 @@ def test_a_namesake_gets_the_first_detail_of_their_own():
     }
 
 
+@pytest.mark.slow
 async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor, populated):
     store_draft(populated, "d-33", [(HUONG, "Bác sĩ", FLOOD)] * 2)
     with Session(populated.database.engine) as session, session.begin():

@@ -3,6 +3,8 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 
+import pytest
+
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
@@ -14,6 +16,7 @@ from tests.pages.signing_in import open_as, sign_in
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
 
+@pytest.mark.slow
 async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-9", "d-0", populated.database.cases.load_nominations(names))

@@ -154,6 +154,7 @@ async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page
     await expect(page.locator("#papers [name=kept]")).to_have_count(2)
 
 
+@pytest.mark.slow
 async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_drafts):
     await sign_in(visitor, UNIT)
     forms = {name: (await open_page(visitor, FORM)).form("propose") for name in ("Khoa Nhi", "Khoa Sản")}
@@ -172,6 +173,7 @@ async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(v
     assert (await send(visitor, form, {"review": "keep"})).status_code == 303
 
 
+@pytest.mark.slow
 async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(visitor, populated):
     case = populated.proposed(populated.database.case_queries.get_round("2024.vhxh"), "so-y-te", MERIT)
     asked = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))

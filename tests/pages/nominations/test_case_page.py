@@ -47,6 +47,7 @@ async def test_only_the_central_bodies_read_the_councils_count(visitor):
     assert "13/15" not in page_text
 
 
+@pytest.mark.slow
 async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(visitor, app, populated):
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")

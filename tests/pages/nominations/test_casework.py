@@ -106,6 +106,7 @@ async def test_an_office_of_one_is_not_asked(client):
     assert "take_dossier" not in (await open_as(client, "so-noi-vu", CASE)).acts
 
 
+@pytest.mark.slow
 async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, registrar, colleague):
     page = await open_as(client, "so-noi-vu", CASE)
     for _ in range(2):

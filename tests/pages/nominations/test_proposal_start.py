@@ -59,6 +59,7 @@ async def send_form(visitor, form, typed):
     return await visitor.post(form.action, data=without_papers(form.untouched) | TYPED | typed, files=files)
 
 
+@pytest.mark.slow
 async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor, populated, proposed, monkeypatch):
     form = (await open_page(visitor, await find_form_url(visitor, "Lò Thị Mơ"))).form("propose")
     ticks = {name: "yes" for name in form.fields if name.startswith("fact:attestation")}
@@ -108,6 +109,7 @@ async def test_an_unchanged_citation_follows_the_form(visitor):
     assert "Tải tờ trình soạn sẵn để ký (Word)" in again.text
 
 
+@pytest.mark.slow
 async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, proposed):
     urls = {name: await find_form_url(visitor, name) for name in ("Trần Văn Một", "Lý Thị Hai")}
     for name, url in urls.items():

@@ -78,6 +78,7 @@ async def test_two_cases_that_turn_out_to_be_of_one_person_are_not_both_signed(p
     await app.state.container.acts.enricher.enrich_request(act)
 
 
+@pytest.mark.slow
 async def test_drafter_and_signer_read_why_a_record_no_longer_fits(visitor, populated):
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     store_draft(populated, "d-42", [(HUONG, "", FLOOD)])

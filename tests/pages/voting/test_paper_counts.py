@@ -39,6 +39,7 @@ ANNULLED = "Kết quả đã bị hủy"
 SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application/pdf")}
 
 
+@pytest.mark.slow
 async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(clerk, populated, recorded):
     case = populated.appraise(populated.database.case_queries.get_nomination(IN_APPRAISAL))
     (sitting, _), url = populated.convene("s-paper", [case]), "/sittings/s-paper"
@@ -65,6 +66,7 @@ async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(
     assert (await clerk.get(f"{url}/papers/submission_to_chairman")).status_code == 200
 
 
+@pytest.mark.slow
 async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visitor, populated):
     leader, url = populated.actor("pho-khoi"), "/rounds/2024.vhxh"
     round_ = populated.scored(populated.database.case_queries.get_round("2024.vhxh"), "pho-khoi")
@@ -131,6 +133,7 @@ def list_results(registrar, sitting_id):
     return [line.result for line in sitting.tally.lines]
 
 
+@pytest.mark.slow
 async def test_an_annulled_result_is_marked_on_its_sitting_and_left_out_of_the_submission(visitor, populated):
     kept, wrong = store_appraised(populated, "kept", "Sở Văn hóa"), store_appraised(populated, "wrong", "Sở Nhập Nhầm")
     recommend_on_paper(populated, "s-first", [kept, wrong])

@@ -131,6 +131,7 @@ async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, popu
     assert re.search(f"{line.unit_name} Bằng khen {line.yes}/15", words)
 
 
+@pytest.mark.slow
 async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(registrar, tmp_path):
     meeting = registrar.attended(registrar.database.case_queries.get_sitting("s-3"))
     registrar.box_opened(meeting)

@@ -5,6 +5,7 @@ from dataclasses import replace
 from hashlib import sha256
 from io import BytesIO
 
+import pytest
 from pypdf import PdfReader
 
 from suyton.adapters.documents.rendering import FieldPosition
@@ -89,6 +90,7 @@ def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(k
     assert _text(sealed) == _text(kit.sealed)
 
 
+@pytest.mark.slow
 def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     with_annex = render_decision()
     second = {"AnnexNumber": FieldPosition(1, 30, 230, 31, 6), "AnnexDate": FieldPosition(1, 70, 230, 53, 6)}

@@ -19,5 +19,6 @@ def test_no_stage_of_a_paper_skips_an_object_number(kit, stage):
     assert find_unused_numbers(getattr(kit, stage)) == set()
 
 
+@pytest.mark.slow
 def test_validation_data_and_archive_time_stamps_skip_no_object_number(kit):
     assert find_unused_numbers(sealed_at(kit, PadesLevel.ARCHIVE)) == set()

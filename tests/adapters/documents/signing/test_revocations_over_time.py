@@ -150,6 +150,7 @@ def test_an_expired_list_still_revokes(online, authority, service):
     assert service.judge(issued) == REVOKED
 
 
+@pytest.mark.slow
 def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, tmp_path):
     file, store = tmp_path / "signed.pdf", sqlite_database.revocations
     file.write_bytes(own_kit.signed)

@@ -1,9 +1,12 @@
 """A picture that was stored without a check gives a clear error, before a number is spent."""
 
+import pytest
+
 from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, SECRET, catch_refusal_code
 from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 
+@pytest.mark.slow
 def test_a_stored_picture_that_cannot_be_rendered_is_named(own_kit):
     keys = own_kit.folder / "keys"
     for content, refusal in BAD_PICTURES:

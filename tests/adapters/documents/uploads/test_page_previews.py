@@ -14,6 +14,7 @@ from tests.architecture.source import ROOT
 REPORT = ROOT / "docs/dossier/achievement_report.pdf"
 
 
+@pytest.mark.slow
 def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
     photo, store = BytesIO(), FolderStore(tmp_path)
     Image.new("L", (16_320, 12_240), 100).save(photo, "JPEG")

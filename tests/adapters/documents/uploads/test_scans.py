@@ -29,6 +29,7 @@ def test_a_pdf_is_stored_as_it_is():
     assert not scan.has_image
 
 
+@pytest.mark.slow
 def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     exif = Image.Exif()
     exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
@@ -41,6 +42,7 @@ def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     assert b"Date" not in content, "the same photos must give the same bytes on any day"
 
 
+@pytest.mark.slow
 def test_photos_of_any_size_become_pages_of_one_size():
     _, content = read(photo(size=(300, 400)), photo(size=(2400, 1800)))
     assert {tuple(map(round, page.get_size())) for page in pypdfium2.PdfDocument(content)} == {(595, 842)}
@@ -51,12 +53,14 @@ def test_a_grey_scan_with_16_bits_keeps_its_grey():
     assert pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil().getpixel((300, 400)) == 100
 
 
+@pytest.mark.slow
 def test_a_transparent_photo_gets_a_white_background():
     _, content = read(photo("PNG", colour=(0, 0, 0, 0), mode="RGBA"))
     page = pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil()
     assert page.getpixel((100, 100)) == 255
 
 
+@pytest.mark.slow
 def test_the_qr_code_of_a_photo_is_read():
     code = BytesIO()
     segno.make("https://thidua.example.vn/verify/7K3M9QXT24ND").save(code, "png", scale=8)

@@ -45,6 +45,7 @@ def office(sqlite_database):
     return Office.begin(sqlite_database)
 
 
+@pytest.mark.slow
 def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(office):
     office.use_rules(FIGHTER, number=1, **PER_UNIT)
     first = office.propose("an")
@@ -66,6 +67,7 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
     assert office.list_used_and_allowed(office.undo(refused)) == [(1, 1)]
 
 
+@pytest.mark.slow
 def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(office):
     office.set_allowance(1)
     refused = office.by_office(office.propose("an"), Refuse, "Chưa đạt")
@@ -79,6 +81,7 @@ def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_need
     office.appraise(upheld)
 
 
+@pytest.mark.slow
 def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after_the_award(office):
     office.set_allowance(1, per=AllowanceScope.YEAR)
     earlier = office.propose("an")
@@ -99,6 +102,7 @@ def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(office):
     assert office.appraise(upheld).stage == "awaiting_council"
 
 
+@pytest.mark.slow
 def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(office):
     office.set_allowance(0, if_exceeded=IfExceeded.REASON)
     over = office.award(office.recommend(office.propose("an", reason="Chống dịch"), "s1"), 76)
@@ -137,6 +141,7 @@ def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
         assert sum(pool.map(record, steps)) == 1
 
 
+@pytest.mark.slow
 def test_a_years_allowance_holds_across_sittings(office):
     office.use_rules(FIGHTER, number=2, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REFUSE)
     first, second, third = map(office.propose, ("c", "b", "a"))
@@ -152,6 +157,7 @@ def test_a_years_allowance_holds_across_sittings(office):
     office.decision("d2", (first, third))
 
 
+@pytest.mark.slow
 def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_allowance(office):
     office.use_rules()
     round_ = office.round("vhxh", 2023, "truong-khoi")
@@ -170,6 +176,7 @@ def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_all
     assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
 
 
+@pytest.mark.slow
 def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_excellent(office):
     office.use_rules()
     for number in range(10):
@@ -194,6 +201,7 @@ def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(
     assert office.list_excesses() == [(case.id, "Đã họp xét")]
 
 
+@pytest.mark.slow
 def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(office):
     office.use_rules()
     records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
@@ -219,6 +227,7 @@ def test_an_award_that_was_imported_by_name_takes_a_place(office):
     assert office.list_used_and_allowed(case) == [(used + 1, size)]
 
 
+@pytest.mark.slow
 def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):
     office.use_rules(FIGHTER, number=1, **PER_UNIT)
     first = office.recommend(office.propose("an"), "s1")
@@ -263,6 +272,7 @@ def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_
         office.undo(justified)
 
 
+@pytest.mark.slow
 def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_its_people(office):
     office.use_rules()
     standing, now = office.actor("so-noi-vu"), datetime.now(UTC)

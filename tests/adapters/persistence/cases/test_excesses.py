@@ -38,6 +38,7 @@ def list_stored(office):
     return read_column(office.database, "SELECT nomination_id FROM excesses ORDER BY nomination_id")
 
 
+@pytest.mark.slow
 def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(office):
     first, second, _ = map(office.propose, ("an", "binh", "chi"))
     *_, last = (office.propose(name, unit_id=OTHER) for name in ("dung", "em"))

@@ -253,6 +253,7 @@ def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(office
     assert [one.code for one in doubts] == ["namesake.achievement_granted"]
 
 
+@pytest.mark.slow
 def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(office, as_released):
     twice = office.passed("a", "flood"), office.passed("b", "flood", unit_id=OTHER_UNIT)
     held, beside_hold = (office.passed("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm"))

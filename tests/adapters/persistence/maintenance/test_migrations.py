@@ -108,6 +108,7 @@ def test_services_that_start_together_migrate_one_after_the_other(blank_url):
     assert ended == [(b"", 0)] * 3
 
 
+@pytest.mark.slow
 def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_url):
     stored = samples.proposed().state
     with Database.connect(blank_url) as old:
@@ -128,6 +129,7 @@ def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_ur
         assert old.case_queries.list_nomination_rows(NominationFilter()).items[0].unit_name == moved.unit_name
 
 
+@pytest.mark.slow
 def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
     with Database.connect(blank_url) as database:
         database.migrate()
@@ -151,6 +153,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
         assert list_numbers(NominationFilter(on=that_day)) == {"u1": "?", "u2": ""}
 
 
+@pytest.mark.slow
 def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
     monkeypatch.setattr(CaseWriter, "save_state_for_undo", lambda *_: None)  # its table came later
     opened = samples.opened_round()
@@ -172,6 +175,7 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
         assert list(old.case_queries.find_broken_audit_links()) == []
 
 
+@pytest.mark.slow
 def test_units_are_settled_where_their_blocs_are(blank_url):
     rows: dict[str, dict[str, object]] = {
         "provinces": {"id": "bac-kan", "standing_body_id": "so-noi-vu", "council_id": "hoi-dong"},
@@ -196,6 +200,7 @@ def test_a_blank_database_is_not_ready(blank_url):
         assert not blank.case_queries.is_database_ready()
 
 
+@pytest.mark.slow
 def test_migrating_leaves_the_revision_that_the_released_api_needs_to_be_ready(blank_url):
     with Database.connect(blank_url) as database:
         migrate_schema(database.engine, "0036")

@@ -35,6 +35,7 @@ def rulebooks(database: Database) -> ArchivedRulebooks:
     return archive_rulebooks(load_rule_packs(), database.rulebooks)
 
 
+@pytest.mark.slow
 def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(database, rulebooks):
     elsewhere = archive_rulebooks(load_rule_packs(), database.rulebooks)
     older = opened(database, elsewhere, "so-y-te")

@@ -38,6 +38,7 @@ def propose_period(office, first, last, record_id="a", kind=MOVEMENT):
     return office.propose(record_id, "clean", kind=kind, route=ROUTE, id=f"{record_id}.{first}.{last}", **period)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", [MOVEMENT, CommendationKind.SUDDEN])
 def test_each_period_is_rewarded_once(office, kind):
     office.awarded(office.appraise(propose_period(office, 2024, 2024, kind=kind)), 1)
@@ -118,6 +119,7 @@ def earlier_office(office):
     return office
 
 
+@pytest.mark.slow
 def test_an_appraisal_reserves_as_few_initiatives_as_its_ground_needs(earlier_office):
     office = earlier_office
     add_inventor(office, "a", wide="national", first="grassroots", second="provincial")
@@ -149,6 +151,7 @@ def test_an_appraisal_that_is_undone_frees_what_it_counted(earlier_office):
     assert pass_as_judged(office, propose_merit(office, "a", FIGHTER)).counted_initiatives == ("first",)
 
 
+@pytest.mark.slow
 def test_verify_finds_initiatives_that_an_earlier_version_counted_twice(earlier_office):
     office = earlier_office
     for record_id in "ab":
@@ -171,6 +174,7 @@ def name_awards(office, *names):
     office.use_rules(own)
 
 
+@pytest.mark.slow
 def test_the_imported_holders_of_an_award_count_after_it_is_renamed(office):
     office.propose("a")
     office.import_facts(Honour("Danh nhân Sơn Hà", 2020))
@@ -182,6 +186,7 @@ def test_the_imported_holders_of_an_award_count_after_it_is_renamed(office):
     office.propose("a", "flood", "own_0", is_once_only=True)
 
 
+@pytest.mark.slow
 def test_verify_finds_an_award_that_repeats_one_under_its_former_name(office):
     for name in ("Danh nhân Sơn Hà", "Công dân tiêu biểu"):
         name_awards(office, name)

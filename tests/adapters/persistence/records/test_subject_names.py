@@ -75,6 +75,7 @@ def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(a
     assert awards.database.subject_records.subject(PERSON).kind is SubjectKind.COLLECTIVE
 
 
+@pytest.mark.slow
 def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(awards):
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)

@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Verdict
 from suyton.domain.rules.rulebook import AwardRule
@@ -78,6 +80,7 @@ def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
         assert any(one.would_change for one in found.findings), fact
 
 
+@pytest.mark.slow
 @every_row
 def test_a_ground_is_for_its_own_subjects_and_kinds(row):
     for subject in {kind.value for kind in SubjectKind} - set(row.subjects):
@@ -107,6 +110,7 @@ def test_every_ground_has_a_row_for_and_a_row_against():
     assert written == covered
 
 
+@pytest.mark.slow
 @every_row
 def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row):
     grounds = {one.id: one for one in get_rulebook(row.pack_id).award(row.award_id).grounds}

@@ -222,6 +222,7 @@ def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
     assert list_awards(check_list(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
 
 
+@pytest.mark.slow
 def test_a_word_that_no_list_knows_stops_the_import_wherever_it_stands(sqlite_database):
     for seed in range(60):
         random = Random(seed)

@@ -5,6 +5,8 @@ from datetime import date
 from itertools import groupby
 from random import Random
 
+import pytest
+
 from suyton.domain.names import fold_for_search
 from tests.adapters.spreadsheets.file_builders import build_workbook
 from tests.api.features.history_import.history_lists import UNITS, check_list, list_changes, list_open_questions
@@ -183,6 +185,7 @@ def name_kind(award, unknown_body):
     return UNKNOWN if unknown_body in words else MINISTRY if "bo y te" in words else award
 
 
+@pytest.mark.slow
 def test_a_random_list_is_read_exactly_and_asks_only_about_unknown_bodies(sqlite_database):
     for seed in SEEDS:
         facts, rows, body = write_random_list(Random(seed))
@@ -196,6 +199,7 @@ def test_a_random_list_is_read_exactly_and_asks_only_about_unknown_bodies(sqlite
         assert not any("not stored" in warning for warning in checked.preview.warnings), (seed, rows)
 
 
+@pytest.mark.slow
 def test_a_stray_word_in_any_cell_is_shown(sqlite_database):
     for seed in SEEDS:
         random = Random(seed)
