@@ -96,7 +96,7 @@ _ACT_URL_PATTERNS = {
 def build_case_url(chain: str) -> str:
     """Return the page URL of the case ``type:id``, or "" if it has no page."""
     case_type, _, case_id = chain.partition(":")
-    return CASE_TYPES[case_type].url.format(quote(case_id)) if case_type in CASE_TYPES else ""
+    return CASE_TYPES[case_type].build_url(case_id) if case_type in CASE_TYPES else ""
 
 
 def parse_case_from_path(path: str) -> str:

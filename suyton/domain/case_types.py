@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import quote
 
 from suyton.domain import person
 from suyton.domain.decision import assignment, certificates
@@ -30,6 +31,9 @@ class CaseType:
     """The id in the example receipts of OpenAPI."""
     has_tasks: bool = False
     """Whether tasks and notices are grouped under this type."""
+
+    def build_url(self, case_id: str) -> str:
+        return self.url.format(quote(case_id))
 
 
 CASE_TYPES = {

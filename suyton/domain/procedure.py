@@ -4,7 +4,7 @@ Each transition carries its own permissions. The API and the workflow's update v
 :meth:`Procedure.permit`; pages call :meth:`Procedure.open_acts` to choose their buttons.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import Field, dataclass, field, replace
 from datetime import datetime
@@ -231,6 +231,11 @@ class Procedure(Generic[ActT, StageT]):
             if stage in row.at and self._find_acting_role(row, actor, scopes, at) is not None
         )
         return tuple(dict.fromkeys(found))
+
+    def list_stage_bound_acts(self, stages: Iterable[StageT]) -> list[str]:
+        """List the acts that are impossible at one of these stages or more."""
+        everywhere = [{row.act for row in self.transitions if stage in row.at} for stage in stages]
+        return sorted({row.act.value for row in self.transitions if any(row.act not in one for one in everywhere)})
 
     @staticmethod
     def _find_acting_role(

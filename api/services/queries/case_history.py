@@ -21,7 +21,9 @@ from suyton.domain.record.declarations import SUPPORTING_FACT_KINDS
 from suyton.domain.record.record import Fact, build_fact_code
 from suyton.domain.rules.rulebook import Rulebook
 
-_CONFIRMATION_TAGS = frozenset({"standing:fact:confirmed", "standing:fact:struck"})
+_CONFIRMATION_TAGS = frozenset(
+    {"standing:fact:confirmed", "standing:fact:struck", "standing:fact:lapsed", "standing:fact:restored"}
+)
 _SIGNING_AND_ISSUE_TAGS = frozenset(
     {
         *SIGNATURE_TAGS,

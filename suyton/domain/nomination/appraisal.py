@@ -25,6 +25,9 @@ from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, Honour
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Unproven
 
+PASSED_STAGES = RESERVING_STAGES | {NominationStage.NOT_RECOMMENDED, NominationStage.NOT_GRANTED}
+"""The stages in which a case's appraisal stands. A later body's no leaves it standing; a cancelled award does not."""
+
 
 @dataclass(frozen=True)
 class EvidenceQuestion:

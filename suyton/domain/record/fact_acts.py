@@ -57,6 +57,8 @@ class FactAct(StrEnum):
     ANNUL = "annul_honour"
     AMEND = "amend_honour"
     RETRACT = "retract_honour"
+    LAPSE = "lapse_tick"
+    RESTORE = "restore_tick"
 
 
 class YearStanding(StrEnum):
@@ -103,6 +105,14 @@ PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
         define_transition(
             FactAct.RETRACT, at={FactStanding.DECIDED}, to=FactStanding.STRUCK, by=_PROCESS,
             tag="decision:honour:retracted", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.LAPSE, at={FactStanding.CONFIRMED}, by=_PROCESS,
+            tag="standing:fact:lapsed", departure=USUAL,
+        ),
+        define_transition(
+            FactAct.RESTORE, at={FactStanding.DECLARED, FactStanding.STRUCK}, to=FactStanding.CONFIRMED, by=_PROCESS,
+            tag="standing:fact:restored", departure=USUAL,
         ),
     ),
 )
@@ -171,6 +181,22 @@ class RecordedFact:
 
 
 @dataclass(frozen=True)
+class Tick:
+    """The confirmation of a fact in the form that passes an appraisal. It counts while that pass stands."""
+
+    fact_id: str
+    nomination_id: str
+    ticked_by: str
+    lapses_to: FactStanding
+    """Declared if the fact was on record before the pass; struck if the appraiser entered it in that form."""
+    is_lapsed: bool = False
+
+    def governs(self, fact: RecordedFact) -> bool:
+        """Return whether the fact is as this tick left it: nobody has struck or confirmed it by hand since."""
+        return fact.standing is (self.lapses_to if self.is_lapsed else FactStanding.CONFIRMED)
+
+
+@dataclass(frozen=True)
 class ClosedYear:
     """A year whose facts are complete: a missing fact is taken to be false."""
 
@@ -233,6 +259,13 @@ def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorded
     permission = _require_permission(subject, FactAct.STRIKE, fact.standing, act)
     after = replace(fact, standing=FactStanding.STRUCK)
     return _build_fact_step(subject, fact.standing, after, permission, act)
+
+
+def lapse_or_restore_tick(subject: Subject, fact: RecordedFact, tick: Tick, act: Act) -> Step[RecordedFact]:
+    """Take back the confirmation of a ticked fact or, if the tick has lapsed, confirm the fact again."""
+    permission = _require_permission(subject, FactAct.RESTORE if tick.is_lapsed else FactAct.LAPSE, fact.standing, act)
+    standing, by = (FactStanding.CONFIRMED, tick.ticked_by) if tick.is_lapsed else (tick.lapses_to, "")
+    return _build_fact_step(subject, fact.standing, replace(fact, standing=standing, confirmed_by=by), permission, act)
 
 
 def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:

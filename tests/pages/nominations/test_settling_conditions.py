@@ -40,10 +40,11 @@ async def tick_first_condition(visitor):
 
 
 @pytest.fixture
-def passes(monkeypatch):
+def passes(monkeypatch, populated):
     """Stand in for the workflow, and collect the acts that reach it."""
     monkeypatch.setattr("api.pages.nominations.conditions.submit_acts_in_order", sent := AsyncMock(return_value=None))
-    return sent
+    yield sent
+    populated.database.subject_records.sync_ticks(CASE.rpartition("/")[2], populated.now)  # no pass was recorded
 
 
 async def test_passing_confirms_a_ticked_condition_and_a_second_click_adds_nothing(visitor, populated, passes):

@@ -4,12 +4,26 @@ It runs several times for each nomination, so it uses SQLAlchemy Core with state
 once. Objects that the session has loaded do not show these writes.
 """
 
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass, replace
+from enum import StrEnum
 from functools import cache
 from typing import Any, Generic, cast
 
-from sqlalchemy import JSON, Executable, RowMapping, Table, Text, bindparam, exists, insert, select, type_coerce, update
+from sqlalchemy import (
+    JSON,
+    Executable,
+    RowMapping,
+    Table,
+    Text,
+    bindparam,
+    delete,
+    exists,
+    insert,
+    select,
+    type_coerce,
+    update,
+)
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
@@ -26,7 +40,9 @@ from suyton.adapters.persistence.audit.state_hashes import hash_case_state
 from suyton.adapters.persistence.cases.messages import CONCERNS_ACT, take_message
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import CaseRow, StateBeforeRow
+from suyton.adapters.persistence.tables.documents import FormDraftRow
 from suyton.domain.audit import Receipt
+from suyton.domain.case_types import CASE_TYPES
 from suyton.domain.errors import StaleRevision
 from suyton.domain.procedure import CaseT, Step
 from suyton.domain.task import Task
@@ -38,10 +54,12 @@ class CaseWriter(Generic[CaseT]):
     def __init__(self, session: Session, kind: type[CaseRow], case_id: str, step: Step[CaseT]) -> None:
         self._session, self._kind, self._id, self._step = session, kind, case_id, step
         self._statements = _build_case_statements(kind)
+        self._case_type = CASE_TYPES[step.state.chain.partition(":")[0]]
         self._state_sum = ""
         self._head = lock_chain_head(session, step.state.chain)
         # A statement of its own: on PostgreSQL one that waited for the lock would read old rows.
         params = {"case": case_id, "of_chain": step.state.chain, "key": step.entry.key}
+        params["url"] = self._case_type.build_url(case_id)
         found = session.connection().execute(self._statements.find, params)
         self._stored: RowMapping | None = found.mappings().first()
 
@@ -85,6 +103,19 @@ class CaseWriter(Generic[CaseT]):
         result = self._session.connection().execute(statement, values | {"state": self._step.state})
         self._state_sum = hash_case_state(result.scalar_one())
 
+    def delete_drafts_of_ended_stage(self, stages: Collection[StrEnum] = ()) -> None:
+        """Delete everybody's saved drafts of a stage's own forms, if the step changes the stage.
+
+        A draft stays if its act is possible at all of ``stages``, by default the old and the new one.
+        """
+        if not (self._stored and self._stored["has_drafts"]):
+            return
+        before, after = self._stored["state"].stage, self._step.state.stage
+        if before is not after:
+            acts = self._case_type.procedures[0].list_stage_bound_acts(stages or (before, after))
+            of_case = delete(FormDraftRow).filter_by(place=self._case_type.build_url(self._id))
+            self._session.connection().execute(of_case.where(FormDraftRow.act.in_(acts)))
+
     def replace_tasks(self, tasks: Iterable[Task]) -> None:
         if self._may_have_stored_key_or_tasks("tasks"):
             replace_tasks(self._session, self._head.chain, tasks)
@@ -120,10 +151,11 @@ def _build_case_statements(row_type: Hashable) -> _Statements:
     has_key = exists().where(entries.c.chain == chain, entries.c["key"] == bindparam("key"))
     has_tasks = exists().where(tasks.c.subject == chain)
     has_messages = exists().where(CONCERNS_ACT).label("has_messages")
+    has_drafts = exists().where(FormDraftRow.place == bindparam("url")).label("has_drafts")
     state_json = type_coerce(table.c.state, JSON)
     return _Statements(
         tuple(column.key for column in table.c if column.key != "state"),
-        select(table, has_key.label("has_key"), has_tasks.label("has_tasks"), has_messages).where(own),
+        select(table, has_key.label("has_key"), has_tasks.label("has_tasks"), has_messages, has_drafts).where(own),
         insert(table).returning(state_json),
         update(table).where(own).returning(state_json),
     )

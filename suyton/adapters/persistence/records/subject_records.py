@@ -18,7 +18,13 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.mapping import build_fact_row, dataclass_to_columns, from_row, to_row
+from suyton.adapters.persistence.mapping import (
+    build_fact_from_row,
+    build_fact_row,
+    dataclass_to_columns,
+    from_row,
+    to_row,
+)
 from suyton.adapters.persistence.organisation.queries import find_responsible_province
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
@@ -51,23 +57,23 @@ from suyton.adapters.persistence.records.subject_names import (
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow, TickRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import Actor
+from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from suyton.domain.final_check.namesakes import list_namesake_repeats
 from suyton.domain.final_check.repeats import Repeated
-from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, build_nomination_subject
+from suyton.domain.nomination.appraisal import PASSED_STAGES, Evidence, EvidenceQuestion, build_nomination_subject
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.reservations import build_achievement_key
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
-from suyton.domain.record.fact_acts import FactAct, FactStanding, RecordedFact, Subject, YearAct, YearStanding
+from suyton.domain.record.fact_acts import FactAct, FactStanding, RecordedFact, Subject, Tick, YearAct, YearStanding
 from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.identity import SubjectIdentity, build_new_record, match_identity
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
@@ -206,6 +212,17 @@ class SqlSubjectRecords(Queries):
         act = Act(key, actor, at, asked=hash_user_input(fact_id))
         return self._apply_fact_act(subject_id, fact_id, FactAct.CONFIRM, fact_keeping.confirm_fact, act)
 
+    def tick(self, subject_id: str, tick: Tick, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Confirm a fact for an appraisal that is about to be passed."""
+        act = Act(key, actor, at, asked=hash_user_input(tick.fact_id))
+        return self._apply_fact_act(subject_id, tick.fact_id, FactAct.CONFIRM, fact_keeping.confirm_fact, act, tick)
+
+    def sync_ticks(self, nomination_id: str, at: datetime) -> None:
+        """Let the ticks of a pass that was refused lapse."""
+        with self._transactions.open_write_session() as session:
+            lock_audit_chain(session, f"nomination:{nomination_id}")
+            sync_ticks_with_stage(session, session.get_one(NominationRow, nomination_id).state, at)
+
     def strike(self, subject_id: str, fact_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, reason, asked=hash_user_input(fact_id, reason))
         return self._apply_fact_act(subject_id, fact_id, FactAct.STRIKE, fact_keeping.strike_fact, act)
@@ -275,6 +292,7 @@ class SqlSubjectRecords(Queries):
         fact_act: FactAct,
         make_step: Callable[[Subject, RecordedFact, Act], Step[RecordedFact]],
         act: Act,
+        tick: Tick | None = None,
     ) -> Receipt:
         with self._transactions.open_write_session() as session:
             lock_people(session)
@@ -291,6 +309,8 @@ class SqlSubjectRecords(Queries):
             if fact_act is FactAct.CONFIRM:
                 linking.check_rating_fits(step.state, facts.values())
             receipt = _save_fact_step(session, owner, step)
+            if tick:
+                session.merge(to_row(tick, TickRow))
             # Otherwise a copy would take the place of a fact that was struck.
             copy_ids = (id_ for id_, original_id in map_copies(facts.values()).items() if original_id == fact_id)
             for copy in (facts[id_] for id_ in copy_ids):
@@ -304,6 +324,24 @@ class SqlSubjectRecords(Queries):
         with self._transactions.open_read_session() as session:
             subjects = _read_sorted_subjects(session, query)
         return tuple(self.read_records(subjects))
+
+
+def sync_ticks_with_stage(session: Session, case: Nomination, at: datetime, *, is_new_pass: bool = False) -> None:
+    """Let the facts that were ticked in a case's appraisal count if its pass stands, and lapse if it does not.
+
+    A new pass forgets the lapsed ticks of earlier ones.
+    """
+    outdated = select(TickRow).filter_by(nomination_id=case.id, is_lapsed=case.stage in PASSED_STAGES)
+    for row in session.scalars(outdated.order_by(TickRow.fact_id)).all():
+        lock_people(session)
+        tick, stored = from_row(row, Tick), session.get(FactRow, row.fact_id)
+        if is_new_pass or stored is None or not tick.governs(fact := build_fact_from_row(stored)):
+            session.delete(row)
+            continue
+        subject = read_subject(session, fact.subject_id)
+        act = Act(f"{case.chain}:tick:{lock_audit_chain(session, subject.chain).length}", SYSTEM_ACTOR, at)
+        row.is_lapsed = not tick.is_lapsed
+        _save_fact_step(session, subject, fact_keeping.lapse_or_restore_tick(subject, fact, tick, act))
 
 
 def _save_fact_step(session: Session, subject: Subject, step: Step[RecordedFact]) -> Receipt:

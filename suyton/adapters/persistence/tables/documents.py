@@ -47,7 +47,7 @@ class FormDraftRow(Base):
     __tablename__ = "form_drafts"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
-    place: Mapped[str] = mapped_column(primary_key=True)
+    place: Mapped[str] = mapped_column(primary_key=True, index=True)
     act: Mapped[str] = mapped_column(primary_key=True)
     title: Mapped[str]
     typed: Mapped[FormFieldValues] = mapped_column(Structured(FormFieldValues))

@@ -62,6 +62,18 @@ class FactRow(Base):
     source: Mapped[str]
 
 
+class TickRow(Base):
+    """Ties a confirmed fact to the appraisal whose form confirmed it."""
+
+    __tablename__ = "ticks"
+
+    fact_id: Mapped[str] = mapped_column(primary_key=True)
+    nomination_id: Mapped[str] = mapped_column(index=True)
+    ticked_by: Mapped[str]
+    lapses_to: Mapped[FactStanding] = mapped_column(EnumText(FactStanding))
+    is_lapsed: Mapped[bool]
+
+
 class ClosedYearRow(Base):
     """A year for which a subject's record is complete."""
 
