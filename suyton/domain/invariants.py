@@ -33,6 +33,7 @@ class Invariant(StrEnum):
     WITHIN_ALLOWANCE = "within_allowance"
     SAME_RULES = "same_rules"
     NOTHING_UNSEEN = "nothing_unseen"
+    DEADLINE_FOLLOWS_STAGE = "deadline_follows_stage"
 
     @property
     def description(self) -> str:
@@ -66,6 +67,7 @@ _STATEMENTS = {
         "decision, or two of an award that is given only once."
     ),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
+    Invariant.DEADLINE_FOLLOWS_STAGE: "A case has the time limit of its stage, by whichever way it got there, unless a hold pauses it.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.NOTICES_TRUE: (
         "No user's latest notice gives an outdated time, or asks them to sign a draft that has another signer."

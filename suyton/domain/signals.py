@@ -84,7 +84,7 @@ class PlacingProgress:
 
 def address_to_nominations(acts: Iterable[AddressedAct]) -> Iterator[Message]:
     for nomination_id, act in acts:
-        yield Message(act.source, f"nomination:{nomination_id}", replace(act, is_stored=True))
+        yield Message(act.source, f"nomination:{nomination_id}", replace(act, is_stored=True, starts_clock=True))
 
 
 def find_holding_chain(nomination: Nomination) -> str | None:

@@ -58,7 +58,9 @@ FIELDS_WITHOUT_LABEL = {
 
 RETROACTIVE = {NominationAct.DESTROY}
 """Acts whose changes hold for past days too."""
-SIGNALLED = [row for row in PROCEDURE.transitions if Role.PROCESS in row.roles and row.act != "note_silence"]
+SIGNALLED = [
+    row for row in PROCEDURE.transitions if Role.PROCESS in row.roles and row.act not in {"note_silence", "start_clock"}
+]
 """The nomination's rows for the acts of a round, sitting or decision. An agency's silence is a timer's act."""
 UNDONE_BY_UNLISTING = {"open_ballot", "convene"}
 """Acts whose undo takes the nominations off the list."""

@@ -27,9 +27,9 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.limits import compute_clock_after_act
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.stage_changes import follow_stage
 from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round import bloc_round
@@ -232,9 +232,11 @@ class Registrar:
         return self.moved(blank, NominationAct.PROPOSE, act)
 
     def moved(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
-        clock = compute_clock_after_act(one, what, act.at, self.rulebook)
         step = nomination.apply_nomination_act(
-            one, what, act, clock=clock, apply_effects=lambda case: Change(replace(case, **ids))
+            one,
+            what,
+            act,
+            apply_effects=lambda case: follow_stage(one, Change(replace(case, **ids)), act.at, self.rulebook),
         )
         if act.actor == SYSTEM_ACTOR:
             case_type = BODIES[step.entry.tag.partition(":")[0]]

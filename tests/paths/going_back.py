@@ -19,9 +19,10 @@ from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import AddItems, Cancel, TakeBackSittingAct
 from suyton.domain.sitting.state import Aside
 from tests.paths import over_time
-from tests.paths.incident import AGENCY
+from tests.paths.incident import AGENCY, build_agency_officer
 from tests.support.case_driver import DOSSIER, FIRST
 from tests.support.office import Office
+from tests.support.people import CHAIRMAN
 
 
 async def _hold_and_clear(office: Office, nomination: str) -> None:
@@ -31,7 +32,7 @@ async def _hold_and_clear(office: Office, nomination: str) -> None:
 
 async def _clear_hold(office: Office, nomination: str, hold_id: str) -> None:
     clearing = CloseHold(office.standing, hold_id, HoldConclusion.NO_FAULT, "Không có vi phạm")
-    await office.act_on_nomination(nomination, clearing)
+    assert (await office.act_on_nomination(nomination, clearing)).due_at is not None
 
 
 async def _return_and_undo(office: Office, nomination: str) -> None:
@@ -43,6 +44,7 @@ async def _send_draft_back(office: Office, nomination: str) -> None:
     draft = await office.put_in_draft(nomination)
     await office.send_update(f"decision:{draft}", SendBack(office.signer, "Sửa căn cứ"))
     await office.wait_for_stage(nomination, "awaiting_decision")
+    assert office.get_nomination(nomination).due_at is not None
 
 
 async def _consult(office: Office, nomination: str) -> None:
@@ -97,18 +99,17 @@ async def back_from_sittings(office: Office) -> None:
 
 
 async def back_with_a_consultation(office: Office) -> None:
-    """An agency has been asked when the dossier is refused for its papers, and again when it is withdrawn."""
+    """An agency's answer is awaited when the dossier is refused for its papers, and again when it is withdrawn."""
     nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
     await _consult(office, nomination)
     await office.refuse(nomination, "Thiếu giấy tờ", RefusalGround.DOSSIER)
     await office.reopen_nomination(nomination, Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung"))
-    if not office.get_nomination(nomination).open_consultations:
-        await _consult(office, nomination)
     await office.withdraw(nomination)
     await office.wait_for_workflow_end(nomination)
     await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
-    for one in office.get_nomination(nomination).open_consultations:
-        await office.act_on_nomination(nomination, CloseConsultation(office.standing, one.id, "Đã có văn bản"))
+    notices = await office.count_notices(build_agency_officer())
+    assert notices == {"agency_asked": 3, "agency_no_longer_asked": 2}
+    await office.act_on_nomination(nomination, CloseConsultation(office.standing, "c1", "Đã có văn bản"))
     await office.pass_appraisal(nomination)
     assert office.get_stage(nomination) == "awaiting_decision"
 
@@ -133,4 +134,38 @@ async def back_for_months(office: Office) -> None:
     await office.environment.sleep(timedelta(days=45))
     await _hold_and_clear(office, nomination)
     await office.environment.sleep(timedelta(days=45))
+    assert (await office.count_notices(office.standing))["nomination_overdue"] == 2
     await office.put_in_draft(nomination)
+
+
+@over_time
+async def drafted_by_mistake_for_days(office: Office) -> None:
+    """A draft is undone days later, which gives the earlier deadline back. Then a hold leaves the next draft."""
+    nomination = await office.create_nomination_at("awaiting_decision")
+    waiting = office.get_nomination(nomination)
+    draft = await office.put_in_draft(nomination)
+    await office.environment.sleep(timedelta(days=5))
+    await office.send_update(f"decision:{draft}", TakeBackDraft(office.standing, "Nhầm danh sách"))
+    await office.wait_for_stage(nomination, "awaiting_decision")
+    assert office.get_nomination(nomination).due_at == waiting.due_at
+    await office.put_in_draft(nomination)
+    await _hold_and_clear(office, nomination)
+    await office.environment.sleep(timedelta(days=45))
+    assert (await office.count_notices(office.standing))["nomination_overdue"] == 1
+
+
+@over_time
+async def complaint_left_unanswered(office: Office) -> None:
+    """A closed case's workflow reminds of its complaint and escalates it, and ends with the answer."""
+    nomination = await office.create_nomination_at("in_appraisal")
+    await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
+    await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn"))
+    await office.environment.sleep(timedelta(days=60))
+    standing, unit, chairman = [
+        await office.count_notices(one) for one in (office.standing, office.officer(FIRST), CHAIRMAN)
+    ]
+    assert (standing["complaint_reminder"], standing["complaint_overdue"]) == (1, 1)
+    assert (unit["complaint_overdue"], chairman["complaint_overdue"]) == (1, 1)
+    await office.reopen_nomination(nomination, AnswerComplaint(office.standing, upheld=False, reason="Đã xem lại"))
+    await office.wait_for_workflow_end(nomination)
+    await office.wait_for_notice(FIRST, "nomination_refused")

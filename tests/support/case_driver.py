@@ -153,8 +153,9 @@ class CaseDriver:
         return self.get_nomination(nomination)
 
     async def reopen_nomination(self, nomination: str, request: Request[Nomination]) -> Nomination:
-        """Start a new run of a closed nomination with this update, as the API does; return its stored state."""
-        await self.wait_for_workflow_end(nomination)
+        """Send a closed nomination this update and start it if need be, as the API does; return its stored state."""
+        if self.get_nomination(nomination).is_settled:
+            await self.wait_for_workflow_end(nomination)
         case = NominationCase(self.get_nomination(nomination), self.rulebook, woken=True)
         await self.start_case(NominationWorkflow.run, f"nomination:{nomination}", case, request)
         return self.get_nomination(nomination)

@@ -30,6 +30,10 @@ It also did not publish an outcome that it had reloaded. The patch is checked on
 running cases, and costs an ordinary act nothing. After a wrong False the run keeps the old behaviour, and the API's
 reconciler makes it catch up.
 """
+WAITS_FOR_COMPLAINT = "keep-the-deadline-of-a-complaint"
+"""Before it, a closed nomination's run ended although a complaint was open. The reconciler starts such a run again."""
+HOLD_STARTS_CLOCK = "start-the-clock-when-a-hold-leaves-a-draft"
+"""Before it, a nomination that a hold took out of a draft got no time limit."""
 
 
 def deprecate_at_start(*, is_list: bool) -> None:

@@ -16,19 +16,20 @@ from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
 from api.schemas.fields import check_date_in_range, check_datetime_in_range, check_document_reference
+from api.services.queries.ways_back import find_undo_act
 from api.services.text_limits import MAX_TEXT_LENGTH, UNPRINTABLE
 from api.web.auth.identity import get_request_language
 from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.accounts.form_drafts import DraftEdit, DraftRevision
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
-from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
 from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.text.written_points import parse_points
@@ -391,10 +392,8 @@ class ReceiptView:
     seal: str
     chain: str
 
-    @property
-    def undo_act_name(self) -> str:
-        """The name of the act that undoes this one; empty if it cannot be undone."""
-        return UNDO_ACT_BY_TAG.get(self.tag, "")
+    def find_undo_act(self, queries: CaseQueries) -> str:
+        return find_undo_act(queries, self.chain, self.tag)
 
 
 def receipt_to_cookie(receipt: AnyReceipt) -> str:

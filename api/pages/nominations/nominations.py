@@ -24,6 +24,7 @@ from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.queries.findings import load_doubts
 from api.services.queries.pending_acts import group_pending_tasks
+from api.services.queries.ways_back import list_offered_requests
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import check_visible
 from api.web.routing import SnapshotRoute
@@ -263,7 +264,7 @@ def _render_nomination_tab(
     """Render one tab of the nomination's page; `done_here` names an act whose form is the tab's main content."""
     nomination = case.nomination
     actor = limit_actor_to_case(ctx.container.case_queries, ctx.actor, nomination, ctx.now)
-    offered = of_nomination.list_available_requests(nomination, actor, ctx.now)
+    offered = list_offered_requests(ctx.container.case_queries, nomination, actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     if case.may_justify_excess:

@@ -10,6 +10,7 @@ from api.services.queries.explanations import (
     list_nomination_and_parent_tasks,
     list_tasks_and_pending_votes,
 )
+from api.services.queries.ways_back import list_offered_requests
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
@@ -21,7 +22,6 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.requests import list_available_requests
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.fact_acts import FactAct
 from suyton.domain.round import bloc_round
@@ -67,15 +67,15 @@ def list_steps_of_caller(
             council_id = queries.get_province(case.province_id).council_id
             convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
             steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
-        steps += _list_open_acts(case, actor, at)
+        steps += _list_open_acts(queries, case, actor, at)
     elif isinstance(case, BlocRound) and case.stage in bloc_round.STAGES_TAKING_NOMINATIONS:
         is_member = any(actor.holds(Role.UNIT_OFFICER, line.unit_id, at) for line in case.scores)
         steps += [NextStep(case.chain, NominationAct.PROPOSE)] if is_member else []
     return steps
 
 
-def _list_open_acts(case: Nomination, actor: Actor, at: datetime) -> Iterator[NextStep]:
-    for request in list_available_requests(case, actor, at):
+def _list_open_acts(queries: CaseQueries, case: Nomination, actor: Actor, at: datetime) -> Iterator[NextStep]:
+    for request in list_offered_requests(queries, case, actor, at):
         if request.act != NominationAct.ANSWER_CONSULTATION:
             yield NextStep(case.chain, request.act)
             continue

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from api.services.queries.ways_back import find_undo_act
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG
-from suyton.domain.event import UNDO_ACT_BY_TAG
 
 RECENT_PERIOD = timedelta(days=7)
 MAX_ENTRIES = 200
@@ -55,6 +55,6 @@ def list_recent_acts(database: Database, account_id: str, at: datetime) -> Itera
     for one in entries:
         found = next_acts.get((one.entry.chain, one.sequence + 1))
         if found is None:
-            yield RecentAct(one, undone_by=UNDO_ACT_BY_TAG.get(one.entry.tag, ""))
+            yield RecentAct(one, undone_by=find_undo_act(database.case_queries, one.entry.chain, one.entry.tag))
         else:
             yield RecentAct(one, followed_by=NextAct(found.tag, found.at))

@@ -251,7 +251,7 @@ class WorkflowRepairer:
         except Unknown:  # the act would have created it
             return False
         if refusal.revision is None or "nomination" in refusal.facts:
-            return refusal.facts.get("stage") not in {None, found.stage}
+            return refusal.facts.get("stage") in {*type(found.stage)} - {found.stage}  # not the stage of its round
         return found.revision > refusal.revision
 
     async def _is_case_about_to_change(self, chain: str) -> bool:

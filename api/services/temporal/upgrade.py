@@ -6,6 +6,7 @@ Every step can be repeated, so an upgrade that was killed goes on at the next st
 import logging
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import suppress
+from datetime import UTC, datetime
 from functools import cached_property
 
 from temporalio.api.enums.v1 import EventType
@@ -14,15 +15,19 @@ from temporalio.client import Client, WorkflowExecutionStatus, WorkflowHistory
 from temporalio.runtime import Runtime, TelemetryConfig
 from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
-from api.services.temporal.errors import NotRunning, translate_workflow_not_found
+from api.services.temporal.errors import NotRunning, send_signal, translate_workflow_not_found
 from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
 from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.errors import DomainError
 from suyton.ports import Rulebooks
 from suyton.version import VERSION
+from workflows.base.recovery import RecoverableWorkflow
+from workflows.messages import UnknownAct
 
 PROGRESS_EVERY_CASES = 500
 
@@ -37,8 +42,9 @@ class RunningCaseUpgrade:
         self._restarted = 0
 
     async def run(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
-        """Store the messages that were not delivered, and restart from the database each run that cannot replay."""
+        """Store undelivered messages, start lost deadlines, and restart each run that cannot replay."""
         await run_in_threadpool(self._database.upgrades.store_unsent_messages_once)
+        await self._start_lost_deadlines()
         if await run_in_threadpool(self._database.progress.list_open_case_chains):
             await self._restart_old_runs(workflows, must_stop)
         if not must_stop():
@@ -47,6 +53,14 @@ class RunningCaseUpgrade:
     @cached_property
     def _repairs(self) -> WorkflowRepairer:
         return WorkflowRepairer(self._client, self._database, self._load_rulebooks())
+
+    async def _start_lost_deadlines(self) -> None:
+        for case_id in await run_in_threadpool(self._database.upgrades.list_ids_without_deadline):
+            with suppress(BrokenChain, DomainError):  # `suyton verify` reports such a case
+                await run_in_threadpool(self._database.data_repairs.start_lost_deadline, case_id, datetime.now(UTC))
+                await send_signal(
+                    self._client, f"nomination:{case_id}", RecoverableWorkflow.catch_up, UnknownAct(key="")
+                )
 
     async def _restart_old_runs(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
         replayer = Replayer(

@@ -68,6 +68,11 @@ def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Itera
             yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
 
 
+def report_lost_deadline(case: Nomination) -> Violation:
+    detail = f"it is {case.stage} without the time limit of that stage"
+    return Violation(Invariant.DEADLINE_FOLLOWS_STAGE, case.chain, detail, remedies.REPAIR_DATA)
+
+
 def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
     expected, found = set(map(identify_task, expected_tasks)), set(map(identify_task, stored))
     if differing := sorted({act for act, *_ in expected ^ found}):

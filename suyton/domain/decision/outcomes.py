@@ -64,7 +64,7 @@ def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
     reason = decision.reason if decision.reason.strip() else DRAFT_TAKEN_BACK
     act = _build_nomination_act(decision, NominationAct.SEND_BACK, reason)
     outcome = Outcome.DRAFT_TAKEN_BACK.value if decision.is_taken_back else act.outcome
-    return _address_to_all_recipients(decision, replace(act, outcome=outcome))
+    return _address_to_all_recipients(decision, replace(act, outcome=outcome, is_undo=decision.is_taken_back))
 
 
 def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:

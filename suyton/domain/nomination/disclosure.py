@@ -1,6 +1,7 @@
-"""Annotations on a case's fields: who may read each, how its past value is found, and whether it is retained."""
+"""Annotations on a case's fields: who may read each, how its past value is found, and how long it lasts."""
 
 from collections.abc import Callable, Mapping
+from collections.abc import Set as AbstractSet
 from dataclasses import MISSING, dataclass, fields, replace
 from enum import StrEnum
 from functools import cache
@@ -39,6 +40,11 @@ class Disclosure:
     """Whether the field is retained when the dossier is destroyed."""
     outlasts_withdrawal: bool = False
     """Whether the field keeps its value when a withdrawn nomination is proposed again."""
+    stages: AbstractSet[str] | None = None
+    """The stages to which the field belongs; at any other it is reset. None if it stays at every stage."""
+
+    def only_at(self, stages: AbstractSet[str]) -> "Disclosure":
+        return replace(self, stages=frozenset(stages))
 
 
 IDENTITY_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
@@ -61,6 +67,8 @@ LASTING_REVIEW_FIELD = replace(REVIEW_FIELD, outlasts_withdrawal=True)
 """Those of them that a unit must not be able to clear by withdrawing and proposing again."""
 REQUESTED_FIELD = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)
 """Fields that say what the unit is currently asked to supply."""
+UNDO_FIELD = Disclosure(ReadBy.NOBODY, Past.FORGOTTEN, is_kept=False)
+"""Fields that only an undo reads."""
 
 
 @cache

@@ -4,13 +4,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from suyton.domain.authority import Role
+from suyton.domain.nomination.incidents import Complaint
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
-from suyton.domain.nomination.procedure import PROCEDURE, NominationAct
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.notices import NO_FACTS, Notice, Notices, NoticeTrigger
-from suyton.domain.procedure import drop_empty_values
+from suyton.domain.notices import NO_FACTS, Addressee, Notice, Notices, NoticeTrigger, announce
+from suyton.domain.procedure import Step, drop_empty_values
 
 
 @dataclass(frozen=True)
@@ -36,6 +37,21 @@ class NominationNotices(Notices[Nomination]):
         code, key = "nomination_overdue", self._deadline_key
         return (*self.list_reminders(code), self._build_for_unit(code, occasion=key), self._build_escalation(code, key))
 
+    def list_complaint_reminders(self) -> Iterator[Notice]:
+        if complaint := self.case.open_complaint:
+            yield self._build_about_complaint("complaint_reminder", complaint.answerer, complaint)
+
+    def list_complaint_overdue(self) -> Iterator[Notice]:
+        """Tell whoever must answer, the unit and the escalation role that the complaint's deadline has passed."""
+        if complaint := self.case.open_complaint:
+            for role in dict.fromkeys((complaint.answerer, Role.UNIT_OFFICER, self.escalation_role)):
+                yield self._build_about_complaint("complaint_overdue", role, complaint)
+
+    def _build_about_complaint(self, code: str, role: Role, complaint: Complaint) -> Notice:
+        facts = {"until": complaint.due_at.isoformat() if complaint.due_at else ""}
+        occasion = f"complaint-{complaint.at.timestamp():.0f}"
+        return self._build(code, role, build_role_scopes(self.case)[role], facts, occasion=occasion)
+
     def list_agency_silent(self) -> tuple[Notice, ...]:
         """Tell the standing body and the escalation role that an agency missed its deadline."""
         office = self._build("agency_silent", Role.STANDING_OFFICER, self.case.standing_body_id)
@@ -57,7 +73,8 @@ class NominationNotices(Notices[Nomination]):
         code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
         variant = self._choose_renumbering_variant(act) if act.act is NominationAct.NOTE_NUMBER else ""
-        if code:
+        is_superseded = variant == "letter" and self.case.stage is not NominationStage.FORWARDED  # by the answer
+        if code and not is_superseded:
             facts = drop_empty_values({"number": number, "reason": act.reason, "variant": variant})
             yield self._build_for_unit(code, facts, act.key)
 
@@ -90,6 +107,18 @@ class NominationNotices(Notices[Nomination]):
     @property
     def _common_facts(self) -> Mapping[str, str]:
         return build_notification_facts(self.case)
+
+
+def announce_to_agencies(before: Nomination, step: Step[Nomination]) -> Iterator[Notice]:
+    """Tell each consulted agency that the case has ended before its answer, or goes on and needs the answer again."""
+    after = step.state
+    if before.is_closed == after.is_closed:
+        return
+    code, asked = ("agency_no_longer_asked", before) if after.is_closed else ("agency_asked", after)
+    for one in (one for one in asked.open_consultations if not one.is_on_paper):
+        hidden = {"reason": "", "answer": "", "by": ""}  # as on the case's page
+        facts = build_notification_facts(after) | hidden | {"question": one.question, "until": one.due_at.isoformat()}
+        yield from announce(code, [Addressee(Role.AGENCY_OFFICER, one.agency_id)], step, facts)
 
 
 def build_notification_facts(case: Nomination) -> dict[str, str]:

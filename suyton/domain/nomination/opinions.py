@@ -11,11 +11,9 @@ from datetime import datetime
 from suyton.domain.audit import Entry
 from suyton.domain.errors import ConsultationOpen, ListFact, OpinionRequired, ScanOfAnotherAnswer, ScanOfAnotherBody
 from suyton.domain.names import is_same_name
-from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Publication
-from suyton.domain.nomination.limits import consultation_deadline
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Publication, consultation_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
-from suyton.domain.procedure import Change
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 
 _STATION = NominationStage.AWAITING_OPINIONS
@@ -85,17 +83,14 @@ def list_bodies_yet_to_agree(case: Nomination, rule: AwardRule) -> tuple[str, ..
     return next(filter(None, groups), ())
 
 
-def advance_opinions(
-    stage_before: NominationStage, change: Change[Nomination], at: datetime, rulebook: Rulebook
-) -> Change[Nomination]:
+def advance_opinions(stage_before: NominationStage, case: Nomination, at: datetime, rulebook: Rulebook) -> Nomination:
     """Start, continue or abandon the required consultations as an act enters, stays at or leaves the opinions stage."""
-    case = change.state
     if case.stage is _STATION:
         entered = case if stage_before is _STATION else _begin_opinions(case, rulebook.award(case.award_id))
-        return replace(change, state=entered if entered.is_held else _ask_next_bodies(entered, at, rulebook))
+        return entered if entered.is_held else _ask_next_bodies(entered, at, rulebook)
     if stage_before is _STATION and case.stage is not NominationStage.AWAITING_DECISION:
-        return replace(change, state=_abandon_opinions(case, at))
-    return change
+        return _abandon_opinions(case, at)
+    return case
 
 
 def _begin_opinions(case: Nomination, rule: AwardRule) -> Nomination:

@@ -7,9 +7,10 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
-from suyton.domain.nomination.incidents import Complaint, Objection, Publication
+from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
+    DEFAULT_OUTCOMES,
     Nomination,
     act_sets_outcome,
     find_stage_after_resubmission,
@@ -53,7 +54,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         case,
         lambda field: field.past in {Past.IN_AUDIT_LOG, Past.FORGOTTEN},
         revision=revision,
-        reason=next((one.reason for one in reversed(so_far) if _did_entry_set_case_outcome(one)), ""),
+        reason=_find_past_reason(so_far),
         summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,
         merit="" if later_tags & _SUMMARY_WRITING_TAGS else case.merit,
         particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else case.particulars,
@@ -80,9 +81,12 @@ def _drop_undone_entries(entries: Sequence[Entry]) -> list[Entry]:
     return remaining
 
 
-def _did_entry_set_case_outcome(entry: Entry) -> bool:
-    nomination_act = _ACTS_BY_TAG.get(entry.tag)
-    return nomination_act is not None and act_sets_outcome(nomination_act, entry.stage_from, entry.stage_to)
+def _find_past_reason(entries: Sequence[Entry]) -> str:
+    for entry in reversed(entries):
+        act = _ACTS_BY_TAG.get(entry.tag)
+        if act is not None and act_sets_outcome(act, entry.stage_from, entry.stage_to):
+            return entry.reason if act in DEFAULT_OUTCOMES and entry.reason != LISTED_BY_MISTAKE else ""
+    return ""
 
 
 def _list_submitted_papers(entries: Sequence[Entry]) -> tuple[DocumentReference, ...]:
@@ -95,7 +99,7 @@ def _list_submitted_papers(entries: Sequence[Entry]) -> tuple[DocumentReference,
 
 
 def _find_past_resume_stage(case: Nomination, entries: Sequence[Entry]) -> NominationStage | None:
-    if case.stage is not NominationStage.RETURNED:
+    if case.stage not in {NominationStage.RETURNED, NominationStage.REFUSED}:
         return None
     before = next(one.stage_from for one in reversed(entries) if one.stage_from != case.stage)
     return find_stage_after_resubmission(replace(case, stage=NominationStage(before)), case.stage)

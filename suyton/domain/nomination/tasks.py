@@ -7,7 +7,7 @@ from itertools import chain
 from suyton.domain.authority import Role
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.opinions import is_publication_due, list_awaited_opinions
-from suyton.domain.nomination.procedure import STANDING_BODY_STAGES, NominationAct, NominationStage
+from suyton.domain.nomination.procedure import REFUSABLE_STAGES, NominationAct, NominationStage, is_allowed_at
 from suyton.domain.task import Task
 
 _AWAITED_ACT_BY_STAGE: dict[NominationStage, tuple[NominationAct, Role]] = {
@@ -22,14 +22,11 @@ _AWAITED_ACT_BY_STAGE: dict[NominationStage, tuple[NominationAct, Role]] = {
 }
 
 
-_STAGES_AWAITING_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.RETURNED}
-
-
 def list_open_tasks(nomination: Nomination) -> tuple[Task, ...]:
-    parts = () if nomination.is_closed else chain(*nomination.parts_by_field.values())
+    duties = (duty for part in chain(*nomination.parts_by_field.values()) for duty in part.list_duties())
     return (
         *_list_next_step_tasks(nomination),
-        *(_make_task(nomination, *duty) for part in parts for duty in part.list_duties()),
+        *(_make_task(nomination, *duty) for duty in duties if is_allowed_at(duty.act, nomination.stage)),
         *list_complaint_tasks(nomination),
     )
 
@@ -38,11 +35,11 @@ def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
     if nomination.open_holds and not nomination.is_closed:
         # The case is blocked until the standing body closes the hold.
         act, role = NominationAct.CLOSE_HOLD, Role.STANDING_OFFICER
-    elif nomination.is_held and nomination.stage in STANDING_BODY_STAGES:
+    elif nomination.is_held and nomination.is_returned_by_bloc:
+        act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
+    elif nomination.is_held and nomination.stage in REFUSABLE_STAGES:
         # Fault was found, so the case can only be refused, unless the unit withdraws it.
         act, role = NominationAct.REFUSE, Role.STANDING_OFFICER
-    elif nomination.is_held and nomination.stage in _STAGES_AWAITING_UNIT:
-        act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
     elif list_awaited_opinions(nomination):
         act, role = NominationAct.ANSWER_CONSULTATION, Role.STANDING_OFFICER
     elif nomination.stage is NominationStage.AWAITING_OPINIONS and is_publication_due(nomination):

@@ -16,7 +16,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Clock, Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.procedure import Act, CaseT, Step
+from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.requests import ExtendScoring, OpenRound
@@ -107,7 +107,7 @@ def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
 
 def move(database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()) -> Nomination:
     """Apply one more act to a case, and store it."""
-    step = nomination.apply_nomination_act(case, what, by, clock=clock)
+    step = nomination.apply_nomination_act(case, what, by, apply_effects=lambda moved: Change(moved.with_clock(clock)))
     database.cases.record_nomination(step)
     return step.state
 

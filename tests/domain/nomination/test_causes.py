@@ -7,7 +7,7 @@ from suyton.domain.nomination.causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
 from suyton.domain.round import procedure as round_procedure
 from suyton.domain.sitting import procedure as sitting_procedure
 
-NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated"}
+NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated", "process:deadline:set"}
 """A time that is over, and a ballot that came to nothing."""
 
 

@@ -72,12 +72,19 @@ def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
     assert task.act == "refuse"  # nothing is left to conclude
 
 
-@pytest.mark.parametrize("stage", ["awaiting_unit_decision", "returned"])
-def test_a_fault_found_while_the_case_is_with_its_unit_gives_the_unit_the_task_to_withdraw(stage):
+@pytest.mark.parametrize(
+    ("stage", "expected"),
+    [
+        ("awaiting_unit_decision", ("refuse", Role.STANDING_OFFICER)),
+        ("awaiting_fresh_ballot", ("refuse", Role.STANDING_OFFICER)),
+        ("returned", ("withdraw", Role.UNIT_OFFICER)),  # by the bloc
+    ],
+)
+def test_a_fault_found_before_the_appraisal_gives_somebody_the_task_to_end_the_case(stage, expected):
     case = build_nomination(NominationStage(stage))
     held = apply_request(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
     after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
-    assert [(task.act, task.role) for task in list_open_tasks(after)] == [("withdraw", Role.UNIT_OFFICER)]
+    assert [(task.act, task.role) for task in list_open_tasks(after)] == [expected]
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():

@@ -52,9 +52,11 @@ from suyton.domain.errors import Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
+from suyton.domain.nomination.limits import has_lost_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.stage_changes import record_new_period
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import sitting
@@ -77,8 +79,15 @@ class DataRepairs(Queries):
     def repair_violation(self, violation: Violation, at: datetime) -> None:
         """Rewrite the data behind a violation. Raises BrokenChain, or DomainError if a case changed meanwhile."""
         subject_type, _, id_ = violation.subject.partition(":")
+        if violation.invariant is Invariant.DEADLINE_FOLLOWS_STAGE:
+            self.start_lost_deadline(id_, at)
+            return
         if (violation.invariant, subject_type) == (Invariant.ONE_SOURCE, "nomination"):
             self._resync_decision_numbers(id_, at)
+        self._rewrite_derived_data(violation, at)
+
+    def _rewrite_derived_data(self, violation: Violation, at: datetime) -> None:
+        subject_type, _, id_ = violation.subject.partition(":")
         with self._transactions.open_write_session() as session:
             head = _lock_and_verify_chain(session, violation.subject)
             match violation.invariant, subject_type:
@@ -105,6 +114,16 @@ class DataRepairs(Queries):
             facts = {"violation": violation.code, "invariant": violation.invariant.value}
             entry = _make_repair_entry(head, VIOLATION_ACCEPTED, at, facts)
             append_audit_entry(session, head, replace(entry, reason=reason), NO_FILTER_KEYS)
+
+    def start_lost_deadline(self, nomination_id: str, at: datetime) -> None:
+        """Give a new period to a case that has lost its deadline. Its workflow must then catch up."""
+        with self._transactions.open_write_session() as session:
+            _lock_and_verify_chain(session, f"nomination:{nomination_id}")
+            case = session.get_one(NominationRow, nomination_id).state
+            rulebook = read_case_rulebook(session, case)
+        if has_lost_deadline(case, rulebook):
+            act = Act(f"repair:{case.revision + 1}", SYSTEM_ACTOR, at)
+            self._register.record_nomination(record_new_period(case, act, rulebook))
 
     def _resync_decision_numbers(self, nomination_id: str, at: datetime) -> None:
         """Copy the current numbers and date of a nomination's grant and cancellation decisions into the nomination.

@@ -1,6 +1,6 @@
-"""Database steps that upgrade the running cases of releases up to 1.2.0."""
+"""Database steps that upgrade the running cases of earlier releases."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 
 from sqlalchemy import ColumnElement, delete, exists, func, or_, select, union
 from sqlalchemy.orm import Session
@@ -17,7 +17,9 @@ from suyton.domain import unsent_messages
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
 from suyton.domain.nomination.candidature import MAX_ID_LENGTH
+from suyton.domain.nomination.limits import has_lost_deadline
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import STAGES_THAT_LOST_DEADLINES
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
 from suyton.domain.sitting.state import Sitting
@@ -45,6 +47,11 @@ class PendingUpgrades(Queries):
         overlong = select(NominationRow.id).where(func.length(NominationRow.id) > MAX_ID_LENGTH)
         return self._find_first_value(overlong.limit(1)) is not None
 
+    def list_ids_without_deadline(self) -> list[str]:
+        waiting = select(NominationRow.state).where(NominationRow.stage.in_(STAGES_THAT_LOST_DEADLINES))
+        with self._transactions.open_read_session() as session:
+            return [one.id for one in list_cases_without_deadline(session, session.scalars(waiting).all())]
+
     def mark_done(self, name: str) -> None:
         with self._transactions.open_write_session() as session:
             session.execute(delete(PendingUpgradeRow).filter_by(name=name))
@@ -62,6 +69,13 @@ class PendingUpgrades(Queries):
         """Store the undelivered messages of these lists, on which an old worker has acted since the upgrade."""
         with self._transactions.open_write_session() as session:
             _store_unsent_messages(session, chains)
+
+
+def list_cases_without_deadline(session: Session, cases: Iterable[Nomination]) -> Iterator[Nomination]:
+    for case in (one for one in cases if one.stage in STAGES_THAT_LOST_DEADLINES):
+        rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+        if rulebook and has_lost_deadline(case, rulebook):
+            yield case
 
 
 def _store_unsent_messages(session: Session, chains: Iterable[str]) -> None:

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision, read_placing_progress
 from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
+from suyton.adapters.persistence.tables.base import DeadlineDateTime
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.ballot.ballot import BallotStage
@@ -29,10 +30,20 @@ _FIND_OWNER_IF_ALL_VOTED = select(BallotRow.owner).where(BallotRow.id == bindpar
 _FIND_BOX = select(BallotRow.stage, _IS_VOTER_AWAITED).where(BallotRow.id == bindparam("ballot"))
 
 
+# A closed nomination's only deadline is that of an open complaint.
+_AWAITS_ANSWER = NominationRow.is_closed & (NominationRow.due_at < DeadlineDateTime.never)
+_OPEN = (
+    *((case_type, row, ~row.is_closed) for case_type, row in _ROWS.items()),
+    ("nomination", NominationRow, _AWAITS_ANSWER),
+)
+"""The cases that need a workflow. Each condition has an index."""
+
+
 @dataclass(frozen=True)
 class StoredProgress:
     revision: int
     is_closed: bool
+    """Whether the case needs no workflow."""
 
 
 NOT_STORED = StoredProgress(0, is_closed=True)
@@ -47,28 +58,29 @@ class ProgressQueries(Queries):
         row = _ROWS.get(case_type)
         if row is None:
             return NOT_STORED
+        is_over = row.is_closed & ~_AWAITS_ANSWER if row is NominationRow else row.is_closed
         with self._transactions.open_read_session() as session:
-            found = session.execute(select(row.revision, row.is_closed).where(row.id == case_id)).one_or_none()
+            found = session.execute(select(row.revision, is_over).where(row.id == case_id)).one_or_none()
         return NOT_STORED if found is None else StoredProgress(*found)
 
     def list_open_case_chains(self) -> tuple[str, ...]:
         with self._transactions.open_read_session() as session:
             return tuple(
                 f"{case_type}:{case_id}"
-                for case_type, row in _ROWS.items()
-                for case_id in session.scalars(select(row.id).where(~row.is_closed).order_by(row.id))
+                for case_type, row, is_open in _OPEN
+                for case_id in sorted(session.scalars(select(row.id).where(is_open)))
             )
 
     def count_open_cases(self) -> int:
-        counts = (select(func.count()).select_from(row).where(~row.is_closed) for row in _ROWS.values())
+        counts = (select(func.count()).select_from(row).where(is_open) for _, row, is_open in _OPEN)
         return sum(self._list_values(one)[0] for one in counts)
 
     def map_open_case_stages(self) -> dict[str, str]:
         """Return the stage of each open case, by its chain."""
         return {
             f"{case_type}:{case_id}": stage
-            for case_type, row in _ROWS.items()
-            for case_id, stage in self._fetch_rows(select(row.id, row.state["stage"].as_string()).where(~row.is_closed))
+            for case_type, row, is_open in _OPEN
+            for case_id, stage in self._fetch_rows(select(row.id, row.state["stage"].as_string()).where(is_open))
         }
 
     def list_voting_chains(self) -> tuple[str, ...]:

@@ -1,7 +1,7 @@
 """The acts on a nomination: their input, what they change, and who is notified.
 
 ``PROCEDURE`` says who may perform each act at which stage, and the stage that follows. Each ``apply_change`` receives
-the case with its stage and clock already updated, and applies the other changes.
+the case with its stage already updated, and applies the other changes. `follow_stage` then derives the time limit.
 """
 
 from datetime import datetime
@@ -93,8 +93,9 @@ def list_available_requests(case: Nomination, actor: Actor, at: datetime) -> tup
 
 
 def find_role_notified_of_last_act(case: Nomination) -> Role | None:
-    """Return the role that was notified of the last act: the unit if the case is closed."""
-    if case.is_closed:
-        return UNIT
+    """Return the role that was notified of the last act. The unit is notified of every act that ends the case."""
     last = case.last_act.act if case.last_act else ""
-    return next((one.notice[0] for one in REQUESTS if one.act == last and one.notice), None)
+    if last == NominationAct.COMPLAIN and case.complaint:
+        return case.complaint.answerer
+    declared = (one.notice[0] for one in REQUESTS if one.act == last and one.notice)
+    return next(declared, UNIT if case.is_closed else None)

@@ -3,10 +3,9 @@
 from collections.abc import Mapping
 
 from suyton.domain.authority import Role
-from suyton.domain.nomination import opinions
-from suyton.domain.nomination.limits import compute_clock_after_act
 from suyton.domain.nomination.nomination import Nomination, apply_nomination_act, build_role_scopes
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
+from suyton.domain.nomination.stage_changes import follow_stage
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import Request
 from suyton.domain.rules.rulebook import Rulebook
@@ -39,17 +38,15 @@ class OnNomination(Request[Nomination]):
         return NominationAct(self.act)
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        nomination_act = self.what(case)
         with self.name_missing_reason():
             return apply_nomination_act(
                 case,
-                nomination_act,
+                self.what(case),
                 act,
                 to=self.leads_to(case),
                 outcome=self.outcome,
-                clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
-                apply_effects=lambda moved: opinions.advance_opinions(
-                    case.stage, self.apply_change(moved, act, rulebook), act.at, rulebook
+                apply_effects=lambda moved: follow_stage(
+                    case, self.apply_change(moved, act, rulebook), act.at, rulebook
                 ),
                 role_scopes=self.get_role_scopes(case),
             )

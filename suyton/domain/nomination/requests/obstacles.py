@@ -18,8 +18,9 @@ from suyton.domain.nomination.incidents import (
     HoldConclusion,
     Objection,
     Outcome,
+    consultation_deadline,
 )
-from suyton.domain.nomination.limits import consultation_deadline, pause_clock, recompute_clock, resume_clock
+from suyton.domain.nomination.limits import recompute_clock
 from suyton.domain.nomination.list_acts import record_consultation_answer
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes
 from suyton.domain.nomination.procedure import STAGES_AFTER_VOTE, NominationAct, NominationStage
@@ -118,10 +119,7 @@ class AnswerConsultation(OnNomination):
         if consultation.is_required and self.paper is None:
             raise errors.PaperNotAttached(paper="agency_answer")
         change = record_consultation_answer(case, consultation.id, self.answer, act)
-        if self.agrees:
-            return change
-        held = change.state.held(HoldCause.CONSULTATION, act)
-        return Change(held.with_clock(pause_clock(case.clock, act.at, rulebook)), change.facts)
+        return change if self.agrees else Change(change.state.held(HoldCause.CONSULTATION, act), change.facts)
 
     def get_role_scopes(self, case: Nomination) -> Scopes:
         return build_role_scopes(case, self._get_consultation(case).agency_id)
@@ -257,8 +255,6 @@ class CloseHold(OnNomination):
             raise errors.Unknown(noun="hold", id=self.hold_id)
         closed = replace(found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason)
         after = replace(case, holds=tuple(closed if hold is found else hold for hold in case.holds))
-        if not after.is_held:
-            after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
         return Change(after, {"hold": self.hold_id, "conclusion": self.conclusion.value})
 
     @classmethod

@@ -9,7 +9,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, to_local_date
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.incidents import Complaint, HoldConclusion, Recovery
-from suyton.domain.nomination.limits import complaint_answer_deadline, pause_clock, start_stage_clock
+from suyton.domain.nomination.limits import complaint_answer_deadline, start_stage_clock
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.nomination import (
     Nomination,
@@ -18,8 +18,9 @@ from suyton.domain.nomination.nomination import (
     get_next_route_stage,
     get_stage_after_reopening,
 )
-from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.procedure import STAGES_BEFORE_ARRIVAL, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests.base import STANDING_BODY, UNIT, OnNomination
+from suyton.domain.nomination.stage_changes import follow_stage
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.request import File, LookedUp, Reason, Remark
 from suyton.domain.rules.rulebook import Rulebook
@@ -201,7 +202,9 @@ class AnswerComplaint(OnNomination):
         answered = super().validate_and_apply(case, act, rulebook)
         if answered.state.stage is case.stage:
             return answered
-        return Step(_reopen_after_complaint(answered.state, act, rulebook), answered.entry)
+        reopened = Change(_reopen_after_complaint(answered.state, act, rulebook))
+        clock = start_stage_clock(reopened.state.stage, act.at, rulebook)  # a hold may no longer pause it
+        return Step(follow_stage(reopened.state, reopened, act.at, rulebook, clock).state, answered.entry)
 
     @classmethod
     def is_called_for(cls, case: Nomination) -> bool:
@@ -217,27 +220,11 @@ def _get_open_complaint_answerer(case: Nomination) -> Role:
     return case.open_complaint.answerer if case.open_complaint else STANDING_BODY
 
 
-_STAGES_BEFORE_ARRIVAL = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.AWAITING_FRESH_BALLOT}
-"""Stages of a case that has yet to reach the standing body."""
-
-
 def _reopen_after_complaint(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
-    """Clear the case's decision and any findings of fault, and restart its time limit."""
-    cleared = HoldConclusion.NO_FAULT
-    holds = tuple(replace(one, conclusion=cleared) if one.closed_at else one for one in case.holds)
-    case = replace(
-        case.settle_complaints(),
-        holds=holds,
-        recovery=None,
-        decided_at=None,
-        sitting_id="",
-        decision_id="",
-        decision_number="",
-    )
-    if case.received_at is None and case.stage not in _STAGES_BEFORE_ARRIVAL:
-        case = record_dossier_arrival(case, rulebook, act.at)
-    clock = start_stage_clock(case.stage, act.at, rulebook)
-    return case.with_clock(pause_clock(clock, act.at, rulebook) if case.is_held else clock)
+    """Clear the case's sitting and any findings of fault."""
+    holds = tuple(replace(one, conclusion=HoldConclusion.NO_FAULT) if one.closed_at else one for one in case.holds)
+    case = replace(case.settle_complaints(), holds=holds, sitting_id="")
+    return case if case.stage in STAGES_BEFORE_ARRIVAL else record_dossier_arrival(case, rulebook, act.at)
 
 
 class RecordRecovery(OnNomination):

@@ -9,8 +9,9 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.incidents import HoldCause, RefusalGround
+from suyton.domain.nomination.incidents import AgencyAnswer, HoldCause, RefusalGround
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes, without_personal_data
+from suyton.domain.nomination.procedure import LISTED_STAGES
 from suyton.domain.nomination.requests.base import UNIT, OnNomination
 from suyton.domain.nomination.tasks import list_complaint_tasks
 from suyton.domain.procedure import Act, Change, Scopes, Step, undo_last_act
@@ -31,12 +32,15 @@ class OpenHold(OnNomination):
     example = {"cause": "inspection", "reason": "Đang thanh tra theo Quyết định số 12."}
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        held = replace(case.held(self.cause, act, self.note), decision_id="")
+        held = case.held(self.cause, act, self.note)
         return Change(held, {"hold": held.holds[-1].id, "cause": self.cause.value})
 
 
 class Refuse(OnNomination):
-    """The standing body refuses, on one of the four grounds and with a reason."""
+    """The standing body refuses, on one of the four grounds and with a reason.
+
+    It also ends in this way a case that will not go on, such as a dossier that it returned and that never came back.
+    """
 
     reason: Reason
     ground: RefusalGround | None = None
@@ -52,14 +56,25 @@ class Refuse(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(case, {} if self.ground is None else {"ground": self.ground.value})
 
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
+        return not case.is_returned_by_bloc
+
 
 class Withdraw(OnNomination):
-    """The unit takes its nomination back, at any stage before signature."""
+    """The unit takes its nomination back, at any stage before signature.
+
+    It can undo that, unless the nomination was taken off a ballot, agenda or draft, or its bloc has gone on without it.
+    """
 
     reason: Reason
     endpoint = Endpoint("/withdrawal", "Withdraw a nomination")
     example = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
     refusals = [errors.AlreadySigned]
+
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        step = super().validate_and_apply(case, act, rulebook)
+        return Step(replace(step.state, last_act=None), step.entry) if case.stage in LISTED_STAGES else step
 
 
 class TakeBack(OnNomination):
@@ -77,7 +92,14 @@ class TakeBack(OnNomination):
         return {**build_role_scopes(case), **last}
 
     def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        return undo_last_act(case, self.before, self.require_permission(case, act.at), act)
+        step = undo_last_act(case, self.before, self.require_permission(case, act.at), act)
+        # An agency could not answer while the case was closed, so it must not miss its deadline by that.
+        missed = {one.id for one in case.consultations if one.resumes and one.due_at <= act.at}
+        consultations = tuple(
+            one.ask_again(act.at, rulebook) if one.id in missed and one.answer is AgencyAnswer.PENDING else one
+            for one in step.state.consultations
+        )
+        return Step(replace(step.state, consultations=consultations), step.entry)
 
 
 class KeepDossier(OnNomination):

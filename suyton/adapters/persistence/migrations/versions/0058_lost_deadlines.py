@@ -1,0 +1,12 @@
+"""Have the first new worker check the running cases again, and give a new period to those that lost their deadline."""
+
+from alembic import op
+
+revision = "0058"
+down_revision = "0057"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    op.execute("INSERT INTO pending_upgrades (name) VALUES ('restart_old_runs') ON CONFLICT DO NOTHING")

@@ -1,0 +1,178 @@
+"""A nomination that is sent back, undone or reopened has the deadline, warnings and parts of its stage."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.decision import outcomes as decision_outcomes
+from suyton.domain.decision.decision import build_ballot_candidate, build_recipients
+from suyton.domain.nomination import requests
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.nomination import carry_over_from_withdrawn_case
+from suyton.domain.nomination.notices import NominationNotices
+from suyton.domain.nomination.procedure import NominationStage as Stage
+from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.procedure import Act
+from suyton.domain.rules.terms import Limit, Station
+from suyton.domain.sitting import outcomes as sitting_outcomes
+from tests.domain import cases
+from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
+from tests.factories.blanks import MERIT
+
+OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+RULES = replace(
+    cases.build_rulebook(replace(cases.award_rule(MERIT), publication=5)),
+    limits={f"{name}_limit_working_days": Limit(10, SOURCE) for name in ("council", "decision", "consultation")},
+)
+DOSSIER = (build_document("submission_letter"), build_document("achievement_report"))
+DRAFT = replace(build_nomination(), award_id=MERIT, round_id="", route=(Station.APPRAISAL, Station.DECISION))
+WEEK_LATER, MONTH_LATER = NOW + 7 * DAY, NOW + 30 * DAY
+
+
+def do(case, *acts, at=NOW):
+    for request in acts:
+        case = cases.apply_request(case, request, RULES, at).state
+    return case
+
+
+def receive(case, addressed_acts, at=NOW):
+    ((_, message),) = addressed_acts
+    return record_act_from_other_case(case, message, Act(message.key, SYSTEM_ACTOR, at, message.reason), RULES).state
+
+
+def appraise(*route, at=NOW):
+    """Pass a dossier whose route has these stations after the appraisal."""
+    case = replace(DRAFT, stage=Stage.IN_APPRAISAL, route=(Station.APPRAISAL, *route))
+    return do(case, requests.PassAppraisal(OFFICE), at=at)
+
+
+def put_in_draft(case):
+    draft = replace(cases.decision(), recipients=build_recipients([case]), reason="Sửa căn cứ")
+    return receive(case, decision_outcomes.list_acts_on_drafting(draft)), draft
+
+
+def put_on_agenda(case):
+    sitting = replace(cases.sitting(), agenda=(build_ballot_candidate(case),))
+    return receive(case, sitting_outcomes.list_acts_on_convening(sitting)), sitting
+
+
+def consult():
+    return do(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.Consult(OFFICE, AGENCY, "Có vi phạm không?"))
+
+
+def test_a_draft_that_is_sent_back_starts_a_new_period():
+    signing, draft = put_in_draft(appraise(Station.DECISION))
+    back = receive(signing, decision_outcomes.list_acts_on_send_back(draft), WEEK_LATER)
+    assert back.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at is not None
+    assert [task.until for task in list_open_tasks(back)] == [back.due_at]
+
+
+def test_a_cancelled_sitting_starts_a_new_period():
+    listed, sitting = put_on_agenda(appraise(Station.COUNCIL))
+    back = receive(listed, sitting_outcomes.list_acts_on_cancellation(sitting, "Trùng lịch"), WEEK_LATER)
+    assert back.due_at == appraise(Station.COUNCIL, at=WEEK_LATER).due_at is not None
+
+
+def test_a_hold_that_takes_a_case_out_of_its_draft_pauses_a_new_period():
+    signing, _ = put_in_draft(appraise(Station.DECISION))
+    held = do(signing, requests.OpenHold(OFFICE, HoldCause.PRESS, "Báo nêu"))
+    assert (held.due_at, held.clock_left) == (None, 10)
+    cleared = do(held, requests.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "Không đúng"), at=WEEK_LATER)
+    assert cleared.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at
+
+
+def test_an_undone_draft_gives_the_earlier_deadline_back():
+    waiting = appraise(Station.DECISION)
+    signing, draft = put_in_draft(waiting)
+    back = receive(signing, decision_outcomes.list_acts_on_send_back(replace(draft, is_taken_back=True)), WEEK_LATER)
+    assert (back.clock, back.outcome) == (waiting.clock, "draft_taken_back")
+
+
+@pytest.mark.parametrize(("outcome", "reason"), [("", ""), ("item_put_off", "Cần làm rõ")])
+def test_an_undone_convening_gives_the_earlier_deadline_and_warning_back(outcome, reason):
+    waiting = replace(appraise(Station.COUNCIL), outcome=outcome, reason=reason)
+    listed, sitting = put_on_agenda(waiting)
+    back = receive(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]), WEEK_LATER)
+    assert (back.clock, back.outcome, back.reason) == (waiting.clock, outcome, reason)
+
+
+def test_the_warning_of_a_setback_ends_with_its_stage():
+    signing, draft = put_in_draft(appraise(Station.DECISION))
+    back = receive(signing, decision_outcomes.list_acts_on_send_back(draft))
+    assert (back.outcome, back.reason) == ("sent_back_by_signer", "Sửa căn cứ")
+    again, _ = put_in_draft(back)
+    assert (again.outcome, again.reason) == ("", "")
+
+
+def test_a_case_that_is_withdrawn_from_a_draft_names_no_decision():
+    signing, _ = put_in_draft(appraise(Station.DECISION))
+    assert do(signing, requests.Withdraw(UNIT, "Xin rút")).decision_id == ""
+
+
+def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_case_goes_on():
+    refused = do(consult(), requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER))
+    assert [one.answer for one in refused.consultations] == ["lapsed"]
+    (asked,) = do(refused, requests.Resubmit(UNIT, remark="Đã bổ sung"), at=MONTH_LATER).open_consultations
+    assert (asked.id, asked.answer) == ("c1", "pending")
+    assert asked.due_at > MONTH_LATER
+
+
+@pytest.mark.parametrize(("at", "keeps_deadline"), [(NOW + DAY, True), (MONTH_LATER, False)])
+def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_passed(at, keeps_deadline):
+    asking = consult()
+    refused = do(asking, requests.Refuse(OFFICE, "Nhầm"))
+    (asked,) = do(refused, requests.TakeBack(OFFICE, before=asking), at=at).open_consultations
+    assert asked.due_at > at
+    assert (asked == asking.consultations[0]) is keeps_deadline
+
+
+def test_an_objection_outlasts_a_withdrawal():
+    published = do(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.InviteObjections(OFFICE))
+    withdrawn = do(published, requests.RecordObjection(OFFICE, "Sai số liệu"), requests.Withdraw(UNIT, "Xin rút"))
+    again = do(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]
+    assert again.publication.until is None
+
+
+def test_the_office_can_refuse_a_dossier_that_it_returned():
+    returned = do(appraise(Station.DECISION), requests.ReturnForSupplement(OFFICE, "Thiếu báo cáo", ("report",)))
+    refused = do(returned, requests.Refuse(OFFICE, "Không bổ sung", RefusalGround.DOSSIER))
+    assert (refused.stage, refused.due_at, refused.to_bring) == ("refused", None, ())
+
+
+def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
+    returned = replace(build_nomination(Stage.RETURNED), award_id=MERIT)
+    assert requests.Refuse not in requests.list_available_requests(returned, OFFICE, NOW)
+    with pytest.raises(errors.WrongStage):
+        do(returned, requests.Refuse(OFFICE, "Không bổ sung"))
+
+
+@pytest.mark.parametrize("stage", [Stage.AWAITING_FRESH_BALLOT, Stage.AWAITING_UNIT_DECISION])
+def test_a_refused_case_resumes_before_the_vote_or_decision_that_it_lacks(stage):
+    refusal = requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER)
+    refused = do(replace(build_nomination(stage), award_id=MERIT), refusal)
+    assert do(refused, requests.Resubmit(UNIT, remark="Đã bổ sung")).stage is stage
+    assert do(refused, requests.Complain(UNIT, "Sai"), requests.AnswerComplaint(OFFICE, True, "Đúng")).stage is stage
+
+
+def test_a_withdrawal_can_be_undone():
+    waiting = appraise(Station.DECISION)
+    withdrawn = do(waiting, requests.Withdraw(UNIT, "Nhầm"))
+    back = do(withdrawn, requests.TakeBack(UNIT, before=waiting), at=WEEK_LATER)
+    assert back == replace(waiting, revision=back.revision, last_act=None)
+
+
+@pytest.mark.parametrize("stage", [Stage.IN_BALLOT, Stage.IN_COUNCIL, Stage.IN_SIGNING])
+def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
+    withdrawn = do(replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
+    assert requests.TakeBack not in requests.list_available_requests(withdrawn, UNIT, NOW)
+
+
+def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
+    refused = do(appraise(Station.DECISION), requests.Refuse(OFFICE, "Chưa đủ tiêu chuẩn"))
+    contested, undo = do(refused, requests.Complain(UNIT, "Nhầm")), requests.TakeBack(UNIT, before=refused)
+    notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(undo, do(contested, undo))
+    assert [(one.code, one.role) for one in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
