@@ -65,6 +65,8 @@ LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh"
 """By archive: a moved and a joined record, each with the number of facts that the release showed."""
 RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}, "var-5": set(), "var-6": set()}
 """By archive: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
+UNITS_THAT_LOST_DEADLINES = {"bao-chi", "phuong-son-ha", "so-tai-chinh"}
+"""In ``var-6``, each has one nomination that went back."""
 KILLED_WHILE_UPGRADING = "var-2"
 INTERRUPTED_DRAFT = "d-63fbc4a195"
 ROUND_WITH_QUOTA = "2026.noi-chinh"
@@ -140,9 +142,28 @@ def assert_candidate_taken_off_is_not_endorsed(staff):
     assert staff.fetch_case(f"nomination:{TAKEN_OFF_BALLOT}")["stage"] == "not_acclaimed"
 
 
+def assert_deadlines_run_again(staff, upgraded_at):
+    """Assert that the cases which went back have a new period, and that their workflows and a complaint's keep time."""
+
+    def read_workflow(case):
+        return staff.player.fetch_json(staff.office, f"/nominations/{case['id']}/workflow")
+
+    went_back = [one for one in staff.list_nominations() if one["unit_id"] in UNITS_THAT_LOST_DEADLINES]
+    went_back = [one for one in went_back if one["stage"] in {"awaiting_council", "awaiting_decision"}]
+    assert len(went_back) == len(UNITS_THAT_LOST_DEADLINES)
+    for case in went_back:
+        assert datetime.fromisoformat(case["due_at"]) > upgraded_at
+        give_up_at = time.monotonic() + START_SECONDS
+        while (found := read_workflow(case)["status"]["due_at"]) != case["due_at"]:
+            assert time.monotonic() < give_up_at, found
+            time.sleep(0.2)
+    (contested,) = [one for one in staff.list_nominations("refused") if one["complaint"]]
+    assert read_workflow(contested)["is_running"]
+
+
 @pytest.mark.parametrize("archive_name", mark_all_but_latest(DEMOS))
 def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
-    port, open_runs = find_free_port(), read_open_run_ids(home)
+    port, open_runs, upgraded_at = find_free_port(), read_open_run_ids(home), datetime.now(UTC)
     assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
     with processes(tmp_path, {}) as started:
         command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
@@ -156,6 +177,8 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
         with staff_of(url, *DEMOS[archive_name]) as staff:
             if archive_name == "var-4":
                 wait_until_draft_has_all_its_nominations(staff)  # before any act
+            if archive_name == "var-6":
+                assert_deadlines_run_again(staff, upgraded_at)
             withdraw_from_council(url, archive_name)
             for record_id, count in LINKED_RECORDS.get(archive_name, {}).items():
                 with Suyton.by_password(url, "so-noi-vu", PASSWORD) as office:

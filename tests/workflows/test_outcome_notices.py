@@ -42,6 +42,20 @@ async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_numb
     assert await notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
 
 
+async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not_announced(office):
+    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST)
+    await office.pass_appraisal(case)
+    letter = await office.put_in_draft(case)
+    await office.issue_on_paper(letter, 7)
+    await office.wait_for_stage(case, "forwarded")
+    today = (await office.now()).astimezone(HANOI).date()
+    answered = await office.reopen_nomination(case, RecordHigherDecision(office.standing, True, "1/QĐ-TTg", today))
+    await office.client.get_workflow_handle(f"decision:{letter}").result()
+    await correct_paper_entry(office, letter, 8)
+    await wait_until(lambda: office.get_nomination(case).revision, lambda revision: revision > answered.revision)
+    assert await notice_facts(office, "decision_renumbered", "number") == []
+
+
 async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_again(office):
     case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST)
     await office.pass_appraisal(case)

@@ -1,0 +1,70 @@
+"""After a withdrawal or a return, the pages and the API offer exactly the ways that work."""
+
+import httpx
+import pytest
+
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.nominations.stages import DEPUTY, STANDING_BODY, UNIT, advance_nomination, create_nomination_at
+from tests.fixtures.service import run_service
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.page_reading import open_page, send, send_through_review
+from tests.pages.signing_in import open_as
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+async def service(tmp_path_factory):
+    """Run a service of this file's own, since a bloc has only one round a year."""
+    async with running_dev_server() as server, run_service(server.client, tmp_path_factory.mktemp("back")) as own:
+        yield own
+
+
+@pytest.fixture
+async def visitor(service):
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
+        yield client
+
+
+async def withdraw(visitor, path):
+    """Withdraw the nomination on its page; return the review page, and the nomination's page with the receipt."""
+    form = (await open_as(visitor, UNIT, path)).form("withdraw")
+    return await send_through_review(visitor, form, {"reason": "Nhầm"}), await open_page(visitor, path)
+
+
+async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_reports(anonymous_client, visitor):
+    case = await create_nomination_at(anonymous_client, "in_bloc")
+    unit, other = [await sign_in_client(anonymous_client, one) for one in (UNIT, DEPUTY)]
+    proposal = {"award_id": case["award_id"], "round_id": case["round_id"]}
+    other_id = await other.open_case("/nominations", proposal | {"dossier": await other.dossier()})
+    await advance_nomination(anonymous_client, case["id"], "acclaimed")
+    path = f"/nominations/{case['id']}"
+
+    _, page = await withdraw(visitor, path)
+    assert f"/rounds/{case['round_id']}/proposal" not in page.links
+    assert (await send(visitor, page.form("take_back"), {})).status_code == 303
+    assert (await unit.read(path))["stage"] == "acclaimed"
+
+    await withdraw(visitor, path)
+    await advance_nomination(anonymous_client, other_id, "in_appraisal")
+    assert (await unit.read(path))["next_acts"] == []
+    assert "take_back" not in (await open_page(visitor, path)).acts | (await open_page(visitor, "/recent")).acts
+    assert read_problem(await unit.act(f"{path}/taking-back", {})) == (409, "acted_on_since")
+    again = await unit.act("/nominations", proposal | {"dossier": await unit.dossier()})
+    assert read_problem(again) == (409, "wrong_stage")
+
+
+async def test_a_withdrawal_from_a_draft_says_that_it_is_final_and_offers_no_undo(anonymous_client, visitor):
+    case = await create_nomination_at(anonymous_client, "in_signing")
+    review, page = await withdraw(visitor, f"/nominations/{case['id']}")
+    assert "Không rút lại được việc này" in review.words
+    assert "take_back" not in page.acts
+
+
+async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, visitor):
+    path = f"/nominations/{(await create_nomination_at(anonymous_client, 'in_appraisal'))['id']}"
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    assert (await office.act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
+    form = (await open_as(visitor, STANDING_BODY, path)).form("refuse")
+    await send_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
+    assert (await office.read(path))["stage"] == "refused"
