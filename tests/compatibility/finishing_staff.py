@@ -6,14 +6,21 @@ from contextlib import contextmanager
 from functools import partial
 
 from suyton.client import Refused
-from suyton.demo.player import StoryPlayer
+from suyton.demo.player import StoryPlayer, format_time_from_now
 from suyton.demo.province import DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.staff import TASK_HANDLERS, Staff, convene_sittings, draft_decisions
+from suyton.demo.staff import DAY, TASK_HANDLERS, Staff, convene_sittings, draft_decisions
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 
+
+def open_fresh_ballot(staff, login, task):
+    round_id = staff.fetch_case(task["subject"])["round_id"]
+    staff.perform_act(login, f"/rounds/{round_id}/ballot", {"closes_at": format_time_from_now(DAY)})
+
+
 HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
+HANDLERS["place_on_fresh_ballot"] = open_fresh_ballot
 STALL_SECONDS = 120
 """Give up after this long without a recorded act."""
 PAUSE_SECONDS = 0.3
