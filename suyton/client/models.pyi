@@ -472,6 +472,7 @@ class ListsOperations:
     def undo_history_import(self, import_id: Id, *, reason: str, key: str | None = ...) -> Receipt: "Undo an import of earlier awards"
 
 class MovementsOperations:
+    def correct_movement(self, movement_id: Id, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Correct a movement's name and dates"
     def join_movement(self, movement_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, headcount: int | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Join a movement"
     def launch_movement(self, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a movement"
     def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[Movement]: "The movements"
@@ -696,6 +697,7 @@ class UnitsOperations:
     def respell(self, unit_id: Id, *, name: str, short_name: str = ..., key: str | None = ...) -> Receipt: "Correct a typing mistake in a unit's name"
     def rotate(self, bloc_id: Id, year: int, *, leader_unit_id: Id, deputy_unit_id: Id, member_unit_ids: Many[Id] = ..., key: str | None = ...) -> Receipt: "Name who leads a bloc in a year"
     def set_parent(self, unit_id: Id, *, parent_id: Id, key: str | None = ...) -> Receipt: "Place a unit under another"
+    def take_back_change(self, unit_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Take back a unit's last change"
 
 class VerificationOperations:
     def by_code(self, code: str) -> PaperStanding: "Verify a document by its code"

@@ -4,6 +4,7 @@ from datetime import UTC, date, datetime, time, timedelta, timezone
 
 from suyton.domain.errors import DeadlineInPast, DeadlineNotLater
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CutOff
 
 HANOI = timezone(timedelta(hours=7), "Asia/Ho_Chi_Minh")
 """Vietnam keeps UTC+7 all year and has had no summer time since 1975, so a fixed offset is exact."""
@@ -62,8 +63,23 @@ def deadline_in_calendar_days(start: datetime, days: int, rulebook: Rulebook) ->
     """
     day = to_local_date(start) + timedelta(days=days)
     if rulebook.limits_end_on_working_days:
-        day = _add_working_days(day - _DAY, 1, _DAY, rulebook)
+        day = _find_working_day_from(day, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
+
+
+def move_off_day_of_rest(last_day: date, rulebook: Rulebook) -> date:
+    """Return a fixed last day, or the next working day if offices are closed on it (Civil Code 2015 Art. 148.5)."""
+    return _find_working_day_from(last_day, rulebook) if rulebook.last_days_are_working_days else last_day
+
+
+def find_cut_off_day(cut_off: CutOff | None, year: int, rulebook: Rulebook | None) -> date | None:
+    """Return the last day for a year's dossiers, if there is one. Without a rulebook it does not move."""
+    day = cut_off.day_of(year) if cut_off else None
+    return move_off_day_of_rest(day, rulebook) if day and rulebook else day
+
+
+def _find_working_day_from(day: date, rulebook: Rulebook) -> date:
+    return _add_working_days(day - _DAY, 1, _DAY, rulebook)
 
 
 def subtract_working_days(end: datetime, days: int, rulebook: Rulebook) -> datetime:

@@ -15,6 +15,7 @@ from suyton.domain.decision.procedure import (
     RENUMBERED,
 )
 from suyton.domain.event import UNDO_ACT_BY_TAG, UNDO_TAGS
+from suyton.domain.units import changes as unit_changes
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,7 @@ UNDO_RULES: Mapping[str, UndoRule] = {
     "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}),
     "standing:history:undone": UndoRule({"standing:history:started"}),
     "standing:record:parted": UndoRule({"standing:record:joined", "standing:record:carried"}),
+    unit_changes.TAKEN_BACK: UndoRule({unit_changes.RENAMED, unit_changes.MERGED, unit_changes.DISSOLVED}),
     "administrator:rule:taken_back": UndoRule(),
     "administrator:day:taken_back": UndoRule(),
 }

@@ -81,6 +81,7 @@ def test_every_stage_can_be_reached_from_the_first(noun):
 
 AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
+    "unit": {("take_back_unit_change", "ended")},
     "record": {("part_records", "record_joined"), ("correct_record_details", "record_joined")},
     "round": {
         (act, "reported")
@@ -88,7 +89,13 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     },
     "movement": {
         (act, "reviewed")
-        for act in ("review_movement", "set_last_day", "set_movement_allowance", "remove_movement_allowance")
+        for act in (
+            "review_movement",
+            "correct_movement",
+            "set_last_day",
+            "set_movement_allowance",
+            "remove_movement_allowance",
+        )
     },
     "decision": {
         (act, "issued")

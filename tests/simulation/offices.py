@@ -27,7 +27,8 @@ class Offices:
             self._parent_ids[case_id] = step.body["parent_id"]
         elif step.move == "unit.merge":
             self.successor_ids[case_id] = step.body["successor_id"]
-            self._parent_ids.pop(case_id, None)
+        elif step.move == "unit.take_back_change":
+            self.successor_ids.pop(case_id, None)
 
     def add_merged_units(self, unit_ids: Set[str]) -> set[str]:
         return _add_units_under(unit_ids, self.successor_ids)

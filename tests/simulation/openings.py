@@ -315,11 +315,13 @@ async def administration(d: Director) -> None:
     await d.do_all(clerk, "end_absence", "renew_access", "relieve", "dismiss_person")
     subscription = await d.do("subscription.subscribe")
     await d.do_all(subscription, "change_key", "send_again", "end_subscription")
-    await d.do_all(await d.do("movement.launch_movement"), "set_last_day", "join_movement", "report_movement")
+    await d.do_all(
+        await d.do("movement.launch_movement"), "correct_movement", "set_last_day", "join_movement", "report_movement"
+    )
     await d.do("history_import.undo_history_import", await d.do("history_import.import_history"))
     unit = await d.do("unit.found_unit")
     await d.wait(1)
-    await d.do("unit.dissolve", unit)
+    await d.do_all(unit, "dissolve", "take_back_change", "dissolve")
 
 
 async def one_person_in_two_roles(d: Director) -> None:

@@ -176,7 +176,7 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
     year = parse_year(year_param) or next(untouched, ctx.paper_numbering_year - 1)
     dossiers = of_year(year)
     may = dossiers and HandOver.act in list_allowed_province_acts(ctx, province_id)
-    offer = FormOptions(defaults={"year": year}, hidden=["year"])
+    offer = FormOptions(defaults={"year": year}, hidden=["year"], is_grave=True)
     return render_province_tab(
         ctx,
         province_id,
@@ -225,7 +225,19 @@ async def submit_paper_settings_act(province_id: str, part: PaperSettingsTab, na
             ctx, partial(_submit_letterhead_changes, ctx, province_id), redirect_to=here, render_form=again
         )
     allowed = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, ChooseSigningMode, HandOver)
-    return await submit_act_form(ctx, f"province:{province_id}", allowed, name, again, redirect_to=here)
+    return await submit_act_form(
+        ctx,
+        f"province:{province_id}",
+        allowed,
+        name,
+        again,
+        redirect_to=here,
+        describe=partial(_describe_handover, ctx),
+    )
+
+
+def _describe_handover(ctx: PageContext, request: object) -> list[tuple[str, str]]:
+    return [(ctx.say("page.year"), str(request.year))] if isinstance(request, HandOver) else []
 
 
 # --- letterhead details ---

@@ -31,7 +31,8 @@ from suyton.domain.units.changes import (
     build_role_scopes,
     build_unit_manager_scopes,
     format_unit_chain_name,
-    get_unit_stage,
+    list_open_unit_acts,
+    remove_last_change,
 )
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory
@@ -43,6 +44,7 @@ from suyton.domain.units.requests import (
     RenameUnit,
     RespellUnit,
     SetUnitParent,
+    TakeBackUnitChange,
 )
 
 assignments_router = APIRouter(prefix="/assignments", route_class=SnapshotRoute)
@@ -215,7 +217,7 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
         parents=[
             (id_, name) for id_, name in ctx.unit_choices if id_ != unit_id and ctx.name_lookup.is_unit_active(id_)
         ],
-        acts=PROCEDURE.open_acts(get_unit_stage(unit), ctx.actor, where, ctx.now),
+        acts=list_open_unit_acts(unit, ctx.actor, where, ctx.now),
         others=[one.unit_id for one in units.by_id.values() if one.unit_id != unit_id and one.is_active_on(ctx.today)],
         entries=ctx.container.case_queries.list_chain_entries(format_unit_chain_name(unit_id)),
         kinds=list_unit_kind_options(ctx),
@@ -274,3 +276,17 @@ def _build_merge_or_dissolve_review(ctx: PageContext, unit_id: str, ending: Unit
     rows.append((ctx.say("page.unit_page.effective_on"), ctx.format_day(ending.ended_on)))
     rows.append((ctx.say("page.unit_page.by_decision"), ending.decision_number))
     return Review(rows)
+
+
+@router.post("/{unit_id}/taking-back")
+@form_route(show_unit, "/units/{unit_id}")
+async def take_back_unit_change(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    reason = form.require_text("reason")
+    await require_review_confirmed(ctx, form, lambda: _build_take_back_review(ctx, unit_id))
+    return await submit_request(ctx, form, unit_id, TakeBackUnitChange, reason)
+
+
+def _build_take_back_review(ctx: PageContext, unit_id: str) -> Review:
+    _, facts = remove_last_change(ctx.name_lookup.unit_histories.get_history(unit_id))
+    rows = [(ctx.format_audit_fact_label(name), ctx.format_audit_fact_value(name, one)) for name, one in facts.items()]
+    return Review([(ctx.say("page.unit"), ctx.name_lookup.get_unit_name(unit_id)), *rows])

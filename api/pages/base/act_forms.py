@@ -280,11 +280,14 @@ async def submit_act_form(
     render_form: ShowPage,
     redirect_to: str = "",
     check: Callable[[Request[Any]], None] | None = None,
+    describe: Callable[[Request[Any]], ActEffects] | None = None,
 ) -> Response:
     """Submit the posted form as the act `name` on the case `type:id`.
 
-    Redirect to the case's page by default. `check` runs in a thread, and may raise FormError.
+    Redirect to the case's page by default. `check` runs in a thread, and may raise FormError. `describe` builds
+    the review of an act whose effect does not depend on what others do to the case meanwhile.
     """
+    build_rows = describe or partial(_describe_next_stage_and_notice, ctx, case)
     kind = get_request_class_or_404(requests, name)
 
     async def review_and_submit_act(form: Form) -> AnyReceipt:
@@ -292,8 +295,10 @@ async def submit_act_form(
         request = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
         if check:
             await run_in_threadpool(check, request)
-        await require_review_confirmed(ctx, form, lambda: Review(_describe_next_stage_and_notice(ctx, case, request)))
-        is_strict = kind.act in UNDO_ACTS or kind.is_reviewed_on_own_page or form.is_review_confirmation
+        await require_review_confirmed(ctx, form, lambda: Review(build_rows(request)))
+        is_strict = (
+            kind.act in UNDO_ACTS or kind.is_reviewed_on_own_page or (form.is_review_confirmation and not describe)
+        )
         seen = parse_count_or_none(form.get_text("seen")) if is_strict else None
         return await submit_acts_in_order(
             ctx, case.partition(":")[2], form.idempotency_key, split_request_by_agency(form, request), seen

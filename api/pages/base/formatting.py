@@ -432,6 +432,7 @@ class PageFormatter:
                 ("member_units", "honours", "exemplary", INHERITED_FROM_FACT),
                 make_list_formatter(self.name_lookup.get_unit_name),
             ),
+            **dict.fromkeys(("unit", "successor", "leader", "deputy"), self.name_lookup.get_unit_name),
             "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
             "office": lambda value: self.format_role_and_scope(parse_role_and_scope(value)),
             **dict.fromkeys(

@@ -50,8 +50,8 @@ from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 from suyton.domain.authority import Role
+from suyton.domain.calendar import find_cut_off_day
 from suyton.domain.errors import DomainError, Unknown
-from suyton.domain.names import slugify_name
 from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, has_merit_year_just_begun
 from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
@@ -179,9 +179,6 @@ def _render_proposal_form(
     requirements = gather_award_requirements(ctx, round_, candidature, ctx.submitted_form)
     unit_kind = ctx.name_lookup.unit_histories.get_history(candidature.unit_id).kind
     cut_off = requirements.rule.cut_off_for(candidature.kind, unit_kind)
-    movement = replace(
-        candidature, achievement_id=slugify_name(candidature.achievement_name) or candidature.achievement_id
-    )
     return ctx.render_page(
         "nomination/proposal.html",
         round=round_,
@@ -207,9 +204,8 @@ def _render_proposal_form(
         namesakes=list_namesake_options(ctx, round_, candidature),
         reads_record=may_read_unit_data(ctx.visibility, candidature.record_unit_id),
         printed=format_printed_name(ctx, candidature),
-        last_day=cut_off.day_of(candidature.year)
-        if cut_off
-        else ctx.container.database.movements.find_last_day(movement),
+        last_day=ctx.container.database.movements.find_last_day(candidature)
+        or find_cut_off_day(cut_off, candidature.year, requirements.rulebook),
         year_name=ctx.format_award_year(
             candidature.year, requirements.rulebook.counts_school_years(candidature.kind, unit_kind)
         ),

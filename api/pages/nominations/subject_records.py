@@ -15,7 +15,8 @@ from api.errors import get_http_status
 from api.pages.base.act_forms import submit_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
-from api.pages.base.forms import AnyReceipt, Form, FormError, RedisplayedForm, find_choice, parse_year
+from api.pages.base.forms import AnyReceipt, Form, FormError, RedisplayedForm, Review, find_choice, parse_year
+from api.pages.base.reviews import require_review_confirmed
 from api.schemas.subject_records import parse_fact
 from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.visibility import (
@@ -475,7 +476,9 @@ async def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) 
 @router.post("/{subject_id}/closed-years")
 @form_route(show_subject_record, "/subjects/{subject_id}")
 async def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await submit_request(ctx, form, subject_id, CloseYear, form.parse_whole_number("year"))
+    year = form.parse_whole_number("year")
+    await require_review_confirmed(ctx, form, lambda: Review([(ctx.say("page.year"), str(year))]))
+    return await submit_request(ctx, form, subject_id, CloseYear, year)
 
 
 @router.post("/{subject_id}/unit")

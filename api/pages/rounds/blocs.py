@@ -8,7 +8,8 @@ from starlette.responses import Response
 from api.pages.base.act_forms import parse_case_opening_request, submit_request
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
-from api.pages.base.forms import AnyReceipt, Form, parse_year
+from api.pages.base.forms import AnyReceipt, Form, Review, parse_year
+from api.pages.base.reviews import require_review_confirmed
 from api.services.queries.planned_year import find_year_to_plan
 from api.services.visibility import may_read_round, may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
@@ -45,9 +46,9 @@ def list_blocs(ctx: SignedInAsOfDay) -> Response:
 @router.post("")
 @form_route(list_blocs)
 async def create_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.units.create_bloc(
-        ctx.actor, form.idempotency_key, form.require_name_not_all_caps("name")
-    )
+    name = form.require_name_not_all_caps("name")
+    await require_review_confirmed(ctx, form, lambda: Review([(ctx.say("page.blocs.name"), name)]))
+    return await ctx.container.acts.units.create_bloc(ctx.actor, form.idempotency_key, name)
 
 
 @router.get("/{bloc_id}")

@@ -24,6 +24,7 @@ from suyton.domain.units.requests import (
     RespellUnit,
     RotateBloc,
     SetUnitParent,
+    TakeBackUnitChange,
 )
 
 
@@ -43,8 +44,10 @@ class UnitActs:
         return await run_in_threadpool(self._change_name_or_end, id_, key, request)
 
     def _change_name_or_end(self, unit_id: str, key: str, request: OnUnit) -> Receipt:
-        check_printable(self.check_name, request)
         units, stamp = self.database.units, get_actor_key_and_time(request.actor, key)
+        if isinstance(request, TakeBackUnitChange):
+            return units.take_back_change(unit_id, request.reason, *stamp, request.expected_revision)
+        check_printable(self.check_name, request)
         match request:
             case RenameUnit(_, name, valid_from, number, short_name):
                 return units.rename_unit(unit_id, UnitName(name, valid_from, number, short_name), *stamp)

@@ -56,6 +56,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         days_off=calendar.days_off,
         days_worked=calendar.days_worked,
         limits_end_on_working_days=True,
+        last_days_are_working_days=True,
         limits=limits,
         general=tuple(_build_general_rule(name, found) for name, found in _list_provisions_under(pack, "general.")),
         base_wages=tuple(sorted(_list_provision_values_of_type(pack, "money.", BaseWage), key=lambda w: w.valid_from)),

@@ -9,7 +9,8 @@ from suyton.domain.calendar import to_local_date
 
 MOVEMENT = "Chuyển đổi số trong cơ quan nhà nước"
 LATE_UNIT, CHAIRMAN = "so-y-te", "chu-tich"
-DAYS_LATE = timedelta(days=3)
+DAYS_LATE = timedelta(days=12)
+"""More than the days off at Tết, past which a last day moves."""
 
 
 def play_late_dossier(player: StoryPlayer, award_id: str) -> None:

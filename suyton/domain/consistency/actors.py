@@ -12,8 +12,8 @@ from suyton.domain.authority import Actor, Appointment, Author, Role
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.procedure import ISSUED_ON_PAPER
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.units.changes import MERGED, format_unit_chain_name
-from suyton.domain.units.organisation import UnitHistories, UnitHistory
+from suyton.domain.units.changes import MERGED, PARENT_SET, format_unit_chain_name
+from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory
 from suyton.domain.units.parents import derive_unit_roles, does_change_grant_role
 
 DRAFTED = "standing:decision:drafted"
@@ -46,7 +46,7 @@ def verify_two_person_rules(entries: Iterable[Entry]) -> Iterator[Violation]:
 
 @dataclass(frozen=True)
 class UnitChange:
-    """The audit entry of a unit's new parent or merger."""
+    """The audit entry of a unit's new parent or merger, or of taking a merger back."""
 
     id: int
     """Its position in the audit log."""
@@ -55,6 +55,8 @@ class UnitChange:
     account_id: str
     at: datetime
     parent_name: str
+    ending: UnitEnding | None = None
+    """The merger that the entry recorded."""
 
 
 @dataclass(frozen=True)
@@ -91,11 +93,13 @@ class UnitTimeline:
     def __init__(self, today: UnitHistories, changes: Collection[UnitChange]) -> None:
         self._today = today
         self._pending = sorted(changes, key=lambda one: one.id, reverse=True)
-        self._last_parent_change = {one.unit_id: one.id for one in reversed(self._pending) if one.tag != MERGED}
+        self._last_parent_change = {one.unit_id: one.id for one in reversed(self._pending) if one.tag == PARENT_SET}
         self._units = dict(today.by_id)
         for one in changes:
             unit = self._units[one.unit_id]
-            self._units[one.unit_id] = replace(unit, ending=None) if one.tag == MERGED else replace(unit, parent_id="")
+            self._units[one.unit_id] = (
+                replace(unit, parent_id="") if one.tag == PARENT_SET else replace(unit, ending=None)
+            )
 
     def advance_to(self, entry_id: int) -> UnitHistories:
         """Return the units as they were just before this audit entry.
@@ -109,8 +113,8 @@ class UnitTimeline:
 
     def build_changed_unit(self, change: UnitChange) -> UnitHistory:
         unit, today = self._units[change.unit_id], self._today.get_history(change.unit_id)
-        if change.tag == MERGED:
-            return replace(unit, ending=today.ending)
+        if change.tag != PARENT_SET:
+            return replace(unit, ending=change.ending)
         if change.id == self._last_parent_change[change.unit_id]:
             return replace(unit, parent_id=today.parent_id)
         # The entry has only the parent's name.
@@ -128,7 +132,7 @@ def verify_no_role_gained(
         held = tuple(one for one in appointments.get(change.account_id, ()) if one.is_live(change.at))
         actor = Actor(change.account_id, "", held)
         if does_change_grant_role(actor, before, timeline.build_changed_unit(change), change.at):
-            how = "recording its merger" if change.tag == MERGED else "setting its parent"
+            how = {MERGED: "recording its merger", PARENT_SET: "setting its parent"}.get(change.tag, "undoing a merger")
             detail = f"the account {change.account_id} gave itself a role by {how} at {change.at:%Y-%m-%d %H:%M:%S%z}"
             chain = format_unit_chain_name(change.unit_id)
             yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_UNIT)

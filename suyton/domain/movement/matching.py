@@ -1,6 +1,7 @@
 """Detect a proposal that bypasses a movement's allowances or deadline by using another name for the movement."""
 
 from collections.abc import Collection, Container
+from dataclasses import replace
 from datetime import date
 
 from suyton.domain.errors import ListFact, MovementKindNeeded, MovementNotEntered, PeriodOutsideMovement
@@ -64,6 +65,12 @@ def check_movement_not_escaped(case: Nomination, movements: Collection[Movement]
         one.name for one in movements if limits_award(one, case.award_id) and is_misnamed_in_case(one, case, ids)
     ]:
         raise MovementNotEntered(known=ListFact(escaped, "; "), name=case.honoured_name, variant="proposed_before")
+
+
+def with_current_movement_name(case: Nomination, movements: Collection[Movement]) -> Nomination:
+    """Return the case with its movement's name, which may have been corrected since the proposal."""
+    own = [one for one in movements if case.kind is CommendationKind.MOVEMENT and one.id == case.achievement_id]
+    return replace(case, achievement_name=own[0].name) if own else case
 
 
 def is_named_by(movement: Movement, achievement_id: str) -> bool:

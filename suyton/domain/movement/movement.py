@@ -5,7 +5,7 @@ The Chairman launches it, and the standing body enters his plan (Law 06/2022/QH1
 achievement. It needs no timers, so there is no Temporal workflow.
 """
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
@@ -14,8 +14,8 @@ from functools import partial
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
-from suyton.domain.departures import USUAL
+from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, move_off_day_of_rest
+from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.names import slugify_name
@@ -36,6 +36,7 @@ class MovementStage(StrEnum):
 
 class MovementAct(StrEnum):
     LAUNCH = "launch_movement"
+    CORRECT = "correct_movement"
     SET_LAST_DAY = "set_last_day"
     JOIN = "join_movement"
     REPORT = "report_movement"
@@ -53,6 +54,10 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
         define_transition(
             MovementAct.LAUNCH, at={MovementStage.NEW}, to=MovementStage.LAUNCHED, by=_STANDING,
             tag="standing:movement:launched", departure=USUAL,
+        ),
+        define_transition(
+            MovementAct.CORRECT, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            tag="standing:movement:corrected", undone_by=MovementAct.CORRECT, departure=CORRECTION,
         ),
         define_transition(
             MovementAct.SET_LAST_DAY, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
@@ -108,7 +113,7 @@ class MovementHonour:
 @dataclass(frozen=True)
 class Movement:
     id: str
-    """The slug of its name, which is also its achievement id."""
+    """The slug of the name under which it was launched, which is also its achievement id."""
     province_id: str
     standing_body_id: str
     name: str
@@ -178,13 +183,10 @@ class LaunchMovement(OnMovement):
     example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01",
                "ends_on": "2030-12-31", "plan": "Mọi thủ tục hành chính được làm trực tuyến.",
                "papers": [example_file("year_plan", "ke-hoach.pdf")]}  # fmt: skip
-    refusals = [errors.PeriodReversed]
+    refusals = [errors.PeriodReversed, errors.NameTaken]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
-        if last < first:
-            raise errors.PeriodReversed(first=first, last=last)
-        return Change(case, {"title": self.name, "begins_on": first, "ends_on": last})
+        return _set_name_and_period(case, self.name, self.begins_on, self.ends_on)
 
     def build_new_movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
         return Movement(
@@ -199,6 +201,42 @@ class LaunchMovement(OnMovement):
             at,
             self.papers,
         )
+
+
+class CorrectMovement(OnMovement):
+    """The standing body corrects a movement's name and dates. Its id stays.
+
+    Decisions that are drafted from now on print the new name. Dossiers that were already sent keep their dates.
+    """
+
+    name: str
+    begins_on: date
+    ends_on: date
+    endpoint = Endpoint("/correction", "Correct a movement's name and dates")
+    example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01", "ends_on": "2030-11-30"}
+    refusals = [errors.PeriodReversed, errors.NameTaken, errors.LastDayOutside]
+
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        change = _set_name_and_period(case, self.name, self.begins_on, self.ends_on)
+        if case.dossiers_due_on and case.dossiers_due_on < self.begins_on:
+            raise errors.LastDayOutside(first=self.begins_on.isoformat())
+        return change
+
+
+def _set_name_and_period(case: Movement, name: str, begins_on: date, ends_on: date) -> Change[Movement]:
+    first, last = begins_on.isoformat(), ends_on.isoformat()
+    if last < first:
+        raise errors.PeriodReversed(first=first, last=last)
+    allowances = tuple(replace(one, source=name) for one in case.allowances)
+    after = replace(case, name=name, begins_on=begins_on, ends_on=ends_on, allowances=allowances)
+    return Change(after, {"title": name, "begins_on": first, "ends_on": last})
+
+
+def check_movement_name_free(movement: Movement, known: Iterable[Movement]) -> None:
+    """Raise NameTaken if another movement has or had this name, since proposals find a movement by its name."""
+    slug = slugify_name(movement.name)
+    if any(one.id != movement.id and slug in {one.id, slugify_name(one.name)} for one in known):
+        raise errors.NameTaken(name=movement.name)
 
 
 class ReportMovement(OnMovement):
@@ -252,7 +290,8 @@ class SetLastDay(OnMovement):
     """The standing body sets the last day for dossiers: a date, or some calendar days before the conference.
 
     With only `conference_on`, the province's `movement_dossier_limit_days` applies. With no field, the last day is
-    removed. Dossiers that were already sent keep the last day that they had.
+    removed. A day of rest moves to the next working day, but not past the conference. Dossiers that were already
+    sent keep the last day that they had.
     """
 
     dossiers_due_on: date | None = None
@@ -267,6 +306,7 @@ class SetLastDay(OnMovement):
         due = self._compute_last_day(case, rulebook)
         if due and not case.begins_on <= due <= (self.conference_on or due):
             raise errors.LastDayOutside(first=case.begins_on.isoformat())
+        due = min(move_off_day_of_rest(due, rulebook), self.conference_on or date.max) if due else None
         days = {"dossiers_due_on": due, "conference_on": self.conference_on}
         after = replace(case, dossiers_due_on=due, conference_on=self.conference_on)
         return Change(after, {name: day.isoformat() for name, day in days.items() if day})
@@ -365,6 +405,7 @@ REQUESTS: tuple[type[OnMovement], ...] = (
     ReportMovement,
     JoinMovement,
     SetLastDay,
+    CorrectMovement,
     ReviewMovement,
     SetMovementAllowance,
     RemoveMovementAllowance,

@@ -175,7 +175,8 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     name, code = candidature.achievement_name, candidature.achievement_id
     if name and not (code in by_id and by_id[code].is_movement):
         code = slugify_name(name)
-        code = next((one.id for one in by_id.values() if slugify_name(one.display_name) == code), code)
+        movements_first = sorted(by_id.values(), key=lambda one: not one.is_movement)
+        code = next((one.id for one in movements_first if slugify_name(one.display_name) == code), code)
     elif code and code not in by_id:
         if not by_id:
             raise errors.NoAchievementYet(achievement=code)

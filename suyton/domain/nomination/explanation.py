@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, to_local_date
+from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day, to_local_date
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import (
     ExplanationLine,
@@ -468,7 +468,7 @@ def preview_route_and_eligibility(
             for station in award.route(claim.kind, within=within)
         ),
         papers=award.papers(claim.kind, claim.ground_id),
-        cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind, unit_kind), claim.year, now),
+        cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind, unit_kind), claim.year, now, rulebook),
         verdict=judge_eligibility(record, claim, rulebook),
     )
 
@@ -488,10 +488,12 @@ def list_facts_needed_for_award(claim: Claim, subject: SubjectKind, rulebook: Ru
     return tuple(dict.fromkeys(needed))
 
 
-def _explain_submission_deadline(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:
-    if cut_off is None:
+def _explain_submission_deadline(
+    cut_off: CutOff | None, year: int, now: datetime, rulebook: Rulebook
+) -> ExplanationLine:
+    day = find_cut_off_day(cut_off, year, rulebook)
+    if cut_off is None or day is None:
         return build_explanation_line("cut_off_none")
-    day = cut_off.day_of(year)
     is_late = now > datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     code = "cut_off_over" if is_late else "cut_off_ahead"
     return build_explanation_line(code, cut_off.citation, day=day.isoformat())

@@ -318,6 +318,8 @@ class Rulebook:
     """The scales that replace ``score_maximum``, by bloc id."""
     limits_end_on_working_days: bool = False
     """Whether a limit in calendar days moves past a day off. False in the rules that older cases carry."""
+    last_days_are_working_days: bool = False
+    """Whether a fixed last day moves past a day off. False in the rules that older cases carry."""
 
     def only(self, award_ids: Iterable[str]) -> "Rulebook":
         """Return a copy with only these awards' rules, to be stored with a case."""
@@ -335,6 +337,7 @@ class Rulebook:
             days_off=newest.days_off,
             days_worked=newest.days_worked,
             limits_end_on_working_days=newest.limits_end_on_working_days,
+            last_days_are_working_days=newest.last_days_are_working_days,
             base_wages=newest.base_wages,
             prize_rounding=newest.prize_rounding,
         )

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.request import BaseRequest, Id, Line, Text, Year
+from suyton.domain.request import BaseRequest, Id, Line, Reason, Text, Year
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs, changes
 
@@ -101,6 +101,20 @@ class MergeUnit(OnUnit):
     ]
 
 
+class TakeBackUnitChange(OnUnit):
+    """The standing body takes back a unit's merger or dissolution, or else its latest renaming.
+
+    Names, permissions, tasks and statistics are as if it had never been entered. Acts that were done and papers that
+    were signed in the meantime stay, and so do the voters of a ballot that opened then. To correct a date or a
+    successor, take the change back and enter it again.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/taking-back", "Take back a unit's last change", name="take_back_change")
+    example = {"reason": "Ghi nhầm đơn vị."}
+    refusals = [errors.CaseChanged, errors.NoUnitChange, errors.OwnUnitGains]
+
+
 class FoundBloc(BaseRequest):
     """The standing body creates a bloc. Its members are set with each year's leaders."""
 
@@ -135,4 +149,12 @@ class RotateBloc(BaseRequest):
     ]
 
 
-REQUESTS: tuple[type[OnUnit], ...] = (ClassifyUnit, SetUnitParent, RenameUnit, RespellUnit, DissolveUnit, MergeUnit)
+REQUESTS: tuple[type[OnUnit], ...] = (
+    ClassifyUnit,
+    SetUnitParent,
+    RenameUnit,
+    RespellUnit,
+    DissolveUnit,
+    MergeUnit,
+    TakeBackUnitChange,
+)

@@ -18,6 +18,8 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs
+from tests.pages.page_reading import open_review
+from tests.pages.signing_in import open_as
 
 STATE_AWARD = "prime_minister_certificate_of_merit"
 ENDED = datetime(2025, 6, 2, 3, tzinfo=UTC)
@@ -73,6 +75,9 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}
     assert read_problem(await unit.act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
+    form = (await open_as(client_without_temporal, "van-thu", "/provinces/bac-kan/archive?year=2025")).form("hand_over")
+    review = await open_review(client_without_temporal, form, {"receipt": "15/BB-LTLS", "received_on": "02/03/2026"})
+    assert "không thể rút lại" in review.words
     await clerk.do_twice("/provinces/bac-kan/handovers", receipt)
     (left,) = await clerk.read_list(ARCHIVE, year=2025)
     assert left["chain"] == decision.chain

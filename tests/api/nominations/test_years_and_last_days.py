@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.nomination.list_acts import find_dossier_lateness
+from suyton.domain.nomination.list_acts import find_dossier_lateness, record_dossier_arrival
 from suyton.domain.round.scores import TotalScale, get_total_only_scale
 from suyton.domain.rules.terms import CommendationKind, UnitKind
 from suyton.papers.merits import format_merit_citation
@@ -44,6 +44,21 @@ def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
     assert is_late_in_august(kind=CommendationKind.MOVEMENT, movement_last_day=date(2026, 3, 31))
     for bloc, maximum in (("vhxh", 1000), ("another", 100)):
         assert get_total_only_scale(replace(cases.build_round(), bloc_id=bloc), rulebook) == TotalScale(maximum)
+
+
+def test_a_last_day_moves_off_a_day_of_rest_except_in_a_case_that_is_already_running(tmp_path):
+    rulebook, case = (
+        load_file(tmp_path, FILE).packs()[-1],
+        replace(cases.build_nomination(), year=2028, award_id=MERIT),
+    )
+
+    def find_last_day(rules, day):
+        late = record_dossier_arrival(case, rules, datetime(2028, 12, day, 3, tzinfo=UTC)).lateness
+        return late and late.last_day.date()
+
+    assert find_last_day(rulebook, 11) is None, "10 December is a Sunday"
+    assert find_last_day(rulebook, 12) == date(2028, 12, 11)
+    assert find_last_day(replace(rulebook, last_days_are_working_days=False), 11) == date(2028, 12, 10)
 
 
 @pytest.mark.parametrize(
@@ -87,6 +102,10 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
     assert "2026-07-10" in str((await school.do("/what-if", claim))["cut_off"])
     assert "10/07/2026" in (await open_page(client_without_temporal, "/what-if", claim | {"judge": "yes"})).words
 
+    await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["11/7"]})  # a Saturday
+    assert "2026-07-13" in str((await school.do("/what-if", claim))["cut_off"])
+    assert "13/07/2026" in (await open_as(client_without_temporal, "so-y-te", url)).words
+
 
 async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(standing_body, client_without_temporal):
     launch = {"name": "Cao điểm", "begins_on": "2026-01-01", "ends_on": "2026-03-01", "plan": "Kế hoạch"}
@@ -102,6 +121,8 @@ async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(standin
 
     assert await set_last_day(dossiers_due_on="2026-03-31") == "2026-03-31"
     assert await set_last_day(conference_on="2026-04-20", days_before=5) == "2026-04-15"
+    assert await set_last_day(dossiers_due_on="2026-04-18") == "2026-04-20", "a Saturday"
+    assert await set_last_day(conference_on="2026-04-19", days_before=1) == "2026-04-19"
     assert await set_last_day(conference_on="2026-04-20") == errors.LastDayUnclear.code
     assert await set_last_day(conference_on="2026-04-20", days_before=999) == errors.LastDayOutside.code
     assert await set_last_day(dossiers_due_on="2025-03-31") == errors.LastDayOutside.code

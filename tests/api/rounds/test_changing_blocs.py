@@ -70,6 +70,21 @@ async def test_a_successor_does_not_also_cast_the_vote_of_a_unit_merged_while_th
     )
 
 
+async def test_a_unit_gets_its_vote_back_when_its_merger_is_taken_back(bloc, own_province):
+    await bloc.propose(DEPUTY, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    unit = await own_province.sign_in(UNIT)
+    tasks = await unit.read_list("/tasks")
+    for voter in (DEPUTY, None):
+        await bloc.end_unit(UNIT, successor_id=DEPUTY)
+        await (bloc.cast(voter) if voter else MemberWatch(own_province.database).run_once())
+        await bloc.office.do(f"/units/{UNIT}/taking-back", WHY)
+        assert await unit.read_list("/tasks") == tasks
+    assert (await bloc.vote_yes([LEADER, UNIT]))["tally"]["cast"] == 3
+
+
 async def test_a_ballot_is_counted_once_the_last_awaited_unit_has_succeeded_one_that_voted(bloc, own_province):
     await bloc.propose(DEPUTY, MERIT)
     await bloc.score(SCORES)

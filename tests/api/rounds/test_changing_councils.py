@@ -156,6 +156,29 @@ async def test_verify_reports_a_merged_unit_that_its_successor_nominates_as_a_co
     assert "merged into it" in violation.detail
 
 
+async def test_verify_accepts_what_a_successor_did_before_the_merger_was_taken_back(own_province):
+    case = await create_nomination_at(own_province.client, "in_appraisal", "so-y-te")
+    await own_province.office.do("/units/ban-dan-toc/parent", {"parent_id": "so-tu-phap"})
+    merger = {"decision_number": "9/QĐ", "ended_on": format_today(), "successor_id": "so-tu-phap"}
+    await own_province.office.do("/units/so-y-te/merger", merger)
+    successor = await own_province.sign_in("so-tu-phap")
+    await do_with_retries(successor, f"/nominations/{case['id']}/withdrawal", {"reason": "Không đề nghị nữa"})
+    await own_province.office.do("/units/so-y-te/taking-back", {"reason": "Ghi nhầm"})
+    assert (await successor.ask(f"/nominations/{case['id']}")).status_code == 404
+    assert list_violations(own_province, Invariant.VISIBILITY) == []
+
+
+async def test_a_draft_cites_a_movement_by_its_corrected_name(own_province):
+    period = {"begins_on": "2020-01-01", "ends_on": "2025-12-31"}
+    movement = await own_province.office.open_case("/movements", period | {"name": "Chuyển đỏi số", "plan": "Có"})
+    claim = {"kind": "movement", "achievement": "Chuyển đỏi số", "year": 2025}
+    case = await create_nomination_at(own_province.client, "awaiting_decision", **claim)
+    await own_province.office.do(f"/movements/{movement}/correction", period | {"name": "Chuyển đổi số"})
+    case = await advance_nomination(own_province.client, case["id"], "in_signing")
+    (recipient,) = (await own_province.office.read(f"/decisions/{case['decision_id']}"))["recipients"]
+    assert "Chuyển đổi số" in recipient["merit"]
+
+
 async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees_it(own_province, monkeypatch):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
     await do_with_retries(await own_province.sign_in("pho-chu-tich"), f"{decision}/signature", {"secret": SECRET})

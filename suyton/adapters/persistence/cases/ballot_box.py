@@ -72,6 +72,9 @@ class TurnoutUpdate:
 
 
 _OPEN, _CLOSED, _COUNTED, _VOID = (stage.value for stage in BallotStage)
+_SELECT_OPEN_BLOC_BALLOTS = select(BallotRow.id).where(
+    BallotRow.stage == BallotStage.OPEN, BallotRow.owner.startswith("round:")
+)
 
 
 class SqlBallotBox:
@@ -123,31 +126,7 @@ class SqlBallotBox:
 
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
-            row = _lock_ballot(session, ballot.id)
-            new_roll = {one.id: one for one in ballot.roll}
-            old_ids = {one.voter_id for one in row.roll}
-            left = [one for one in row.roll if one.voter_id not in new_roll]
-            joined = [one for one in ballot.roll if one.id not in old_ids]
-            facts = {"came": ", ".join(one.name for one in joined), "left": ", ".join(one.name for one in left)}
-            entry = _build_ballot_entry(ballot.id, "roll_changed", act_key, at, (_OPEN, _OPEN), facts)
-            if (not joined and not left) or find_entry_by_key(session, entry.chain, entry.key) is not None:
-                return
-            if row.stage is not BallotStage.OPEN:
-                raise errors.BallotClosed(ballot=ballot.id)
-            for one in left:
-                if one.has_voted:
-                    raise errors.AlreadyVoted(voter=one.name)
-                row.roll.remove(one)
-            last = max((one.position for one in row.roll), default=0)
-            row.roll += [
-                RollRow(voter_id=one.id, position=position, name=one.name, has_voted=False)
-                for position, one in enumerate(joined, last + 1)
-            ]
-            # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
-            row.paper_bytes = max(row.paper_bytes, paper.compute_padded_size(ballot))
-            awaited = tuple(new_roll[one.voter_id] for one in row.roll if not one.has_voted)
-            replace_tasks(session, entry.chain, build_voting_tasks(replace(ballot, roll=awaited)))
-            _append_ballot_entry(session, row, entry)
+            _change_roll(session, ballot, act_key, at)
 
     def call_off(self, ballot_id: str, act_key: str, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
@@ -184,9 +163,8 @@ class SqlBallotBox:
             return build_ballot_receipt(cast)
 
     def drop_absorbed_voters(self, at: datetime) -> None:
-        of_blocs = select(BallotRow.id).where(BallotRow.stage == BallotStage.OPEN, BallotRow.owner.startswith("round:"))
         with self._transactions.open_read_session() as session:
-            ballot_ids = session.scalars(of_blocs).all() if read_merged_units(session) else ()
+            ballot_ids = session.scalars(_SELECT_OPEN_BLOC_BALLOTS).all() if read_merged_units(session) else ()
         for ballot_id in ballot_ids:
             with self._transactions.open_write_session() as session:
                 ballot = self._boxes.lock_box(session, ballot_id).ballot
@@ -512,6 +490,52 @@ def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: 
     return get_voter_for_actor(replace(ballot, roll=roll), actor, at)
 
 
+def _change_roll(session: Session, ballot: Ballot, act_key: str, at: datetime) -> None:
+    row = _lock_ballot(session, ballot.id)
+    new_roll = {one.id: one for one in ballot.roll}
+    old_ids = {one.voter_id for one in row.roll}
+    left = [one for one in row.roll if one.voter_id not in new_roll]
+    joined = [one for one in ballot.roll if one.id not in old_ids]
+    facts = {"came": ", ".join(one.name for one in joined), "left": ", ".join(one.name for one in left)}
+    entry = _build_ballot_entry(ballot.id, "roll_changed", act_key, at, (_OPEN, _OPEN), facts)
+    if (not joined and not left) or find_entry_by_key(session, entry.chain, entry.key) is not None:
+        return
+    if row.stage is not BallotStage.OPEN:
+        raise errors.BallotClosed(ballot=ballot.id)
+    for one in left:
+        if one.has_voted:
+            raise errors.AlreadyVoted(voter=one.name)
+        row.roll.remove(one)
+    last = max((one.position for one in row.roll), default=0)
+    row.roll += [
+        RollRow(voter_id=one.id, position=position, name=one.name, has_voted=False)
+        for position, one in enumerate(joined, last + 1)
+    ]
+    # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
+    row.paper_bytes = max(row.paper_bytes, paper.compute_padded_size(ballot))
+    awaited = tuple(new_roll[one.voter_id] for one in row.roll if not one.has_voted)
+    replace_tasks(session, entry.chain, build_voting_tasks(replace(ballot, roll=awaited)))
+    _append_ballot_entry(session, row, entry)
+
+
+def restore_absorbed_voters(session: Session, act_key: str, at: datetime) -> None:
+    """Put the units whose merger was taken back on the rolls of the open ballots that had dropped them."""
+    successors = read_merged_units(session)
+    for ballot_id in session.scalars(_SELECT_OPEN_BLOC_BALLOTS).all():
+        row = _lock_ballot(session, ballot_id)
+        round_ = session.get_one(RoundRow, row.owner.removeprefix("round:")).state
+        if row.stage is BallotStage.OPEN and round_.ballot_id == ballot_id:
+            voted = {one.voter_id for one in row.roll if one.has_voted}
+            absorbed = list_absorbed_voters({one.unit_id: one.unit_id in voted for one in round_.voters}, successors)
+            kept = {one.voter_id for one in row.roll}
+            roll = (
+                Voter(one.unit_id, one.unit_name)
+                for one in round_.voters
+                if one.unit_id in kept or one.unit_id not in absorbed
+            )
+            _change_roll(session, replace(row.state, roll=tuple(roll)), act_key, at)
+
+
 def _drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> bool:
     """Remove from an open ballot's roll the units that a merger left without a vote; return True if any."""
     if ballot.voter_role is not Role.UNIT_OFFICER or not (successors := read_merged_units(session)):
@@ -524,7 +548,8 @@ def _drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> boo
     for one in absorbed:
         row.roll.remove(one)
         drop_voter_task(session, ballot, Voter(one.voter_id, one.name))
-    key, facts = f"merged:{absorbed[0].voter_id}", {"left": ", ".join(one.name for one in absorbed)}
+    key = f"merged:{absorbed[0].voter_id}:{at.isoformat()}"  # a merger can be taken back and entered again
+    facts = {"left": ", ".join(one.name for one in absorbed)}
     _append_ballot_entry(session, row, _build_ballot_entry(ballot.id, "roll_changed", key, at, (_OPEN, _OPEN), facts))
     session.flush()
     return True

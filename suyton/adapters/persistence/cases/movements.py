@@ -25,7 +25,13 @@ from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, list_open_tasks
+from suyton.domain.movement.movement import (
+    Movement,
+    MovementStage,
+    OnMovement,
+    check_movement_name_free,
+    list_open_tasks,
+)
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
@@ -105,9 +111,11 @@ class Movements(Queries):
             row = session.get(MovementRow, case.id)
             step = request.validate_and_apply(row.state if row else case, act, rulebook)
             request.check_expected_revision(head.length)
+            if row is None or row.state.name != step.state.name:
+                check_movement_name_free(step.state, session.scalars(select(MovementRow.state)))
             save_movement_within_allowances(session, step.state)
             replace_tasks(
-                session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, case))
+                session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, step.state))
             )
             if step.state.stage is MovementStage.LAUNCHED and row is None:
                 for notice in build_movement_invitations(

@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import ColumnElement, and_, or_, select
 from sqlalchemy.orm import Session
@@ -21,8 +21,8 @@ from suyton.domain.decision import assignment
 from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
-from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED
-from suyton.domain.units.organisation import UNIT_LEVEL_ROLES
+from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED, TAKEN_BACK, UnitAct
+from suyton.domain.units.organisation import UNIT_LEVEL_ROLES, UnitEnding
 
 _IN_PLACE_OF = EntryRow.facts[IN_PLACE_OF_FACT].as_string()
 
@@ -129,15 +129,17 @@ def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
     row, changes = EntryRow, list[UnitChange]()
     query = select(row.id, row.chain, row.tag, row.account_id, row.at, row.facts)
     for id_, chain, tag, account_id, at, facts in session.execute(
-        query.where(row.tag.in_((PARENT_SET, MERGED, RESPELLED))).order_by(row.id)
+        query.where(row.tag.in_((PARENT_SET, MERGED, RESPELLED, TAKEN_BACK))).order_by(row.id)
     ):
         if tag == RESPELLED:
             former, new = facts["former_name"], facts["new_name"]
             changes = [replace(one, parent_name=new) if one.parent_name == former else one for one in changes]
-        else:
-            changes.append(
-                UnitChange(id_, chain.partition(":")[2], tag, account_id, at, facts.get(PARENT_NAME_FACT, ""))
-            )
+        elif tag != TAKEN_BACK or facts["taken_back"] == UnitAct.MERGE:
+            change = UnitChange(id_, chain.partition(":")[2], tag, account_id, at, facts.get(PARENT_NAME_FACT, ""))
+            if tag == MERGED:
+                day = date.fromisoformat(facts["effective_on"])
+                change = replace(change, ending=UnitEnding(day, facts["decision_number"], facts["successor"]))
+            changes.append(change)
     return changes
 
 

@@ -15,6 +15,7 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
 )
 from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
+from suyton.adapters.persistence.cases.ballot_box import restore_absorbed_voters
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.organisation.queries import (
     find_responsible_province,
@@ -193,6 +194,27 @@ class Units(Queries):
         row = to_row(ending, UnitEndingRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=hash_user_input(ending))
         return self._record_unit_change(unit_id, tag, apply_ending, row, act, expected_revision)
+
+    def take_back_change(
+        self, unit_id: str, reason: str, actor: Actor, key: str, at: datetime, expected_revision: int | None = None
+    ) -> Receipt:
+        chain = unit_changes.format_unit_chain_name(unit_id)
+        act = Act(key, actor, at, reason, asked=hash_user_input(reason))
+        with self._transactions.open_write_session() as session:
+            body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
+            if receipt := find_receipt_by_key(session, chain, unit_changes.TAKEN_BACK, act):
+                return receipt
+            known = read_unit_histories(session)
+            step = unit_changes.take_back_last_change(known, unit_id, body_id, act)
+            head = lock_audit_chain(session, chain)
+            check_expected_revision(expected_revision, head.length)
+            before = known.get_history(unit_id)
+            if before.ending:
+                session.execute(delete(UnitEndingRow).filter_by(unit_id=unit_id))
+                restore_absorbed_voters(session, f"{chain}:{head.length}", at)
+            else:
+                session.execute(delete(UnitNameRow).filter_by(unit_id=unit_id, valid_from=before.names[-1].valid_from))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def _record_unit_change(
         self,
