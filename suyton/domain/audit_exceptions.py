@@ -59,7 +59,7 @@ EXCEPTION_RULES: Mapping[ExceptionKind, ExceptionRule] = {
     ExceptionKind.LATE: ExceptionRule(),
     ExceptionKind.AGAINST_RECORD: ExceptionRule(
         (UNMET_CONDITIONS_FACT, SIGNER_LEFT_FACT),
-        shown_facts=("verdict", "open_questions", UNMET_CONDITIONS_FACT, SIGNER_LEFT_FACT),
+        shown_facts=("verdict", "open_questions", "own_unit", UNMET_CONDITIONS_FACT, SIGNER_LEFT_FACT),
     ),
     ExceptionKind.ON_PAPER: ExceptionRule(shown_facts=("member", "agency", "number", "dated_on")),
     ExceptionKind.SUBSTITUTE: ExceptionRule((IN_PLACE_OF_FACT,), shown_facts=("member", "stand_in", "own_unit")),

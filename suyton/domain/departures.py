@@ -26,7 +26,7 @@ class Departure:
     kind: ExceptionKind
     fact: str = ""
     values: tuple[str, ...] = ()
-    """The values of ``fact`` with which the act is one."""
+    """The values of ``fact`` with which the act is one; empty for any."""
     stages: tuple[str, ...] = ()
     """The stages at which the act is one; empty for all."""
     is_listed_with_case: bool = False
@@ -46,6 +46,7 @@ USUAL: tuple[Departure, ...] = ()
 """The act is part of the ordinary procedure, or only follows from an act on another case that is listed there."""
 UNDO = Departure(ExceptionKind.UNDONE)
 AGAINST_RECORD = Departure(ExceptionKind.AGAINST_RECORD)
+BY_OWN_UNIT = AGAINST_RECORD.if_fact("own_unit")
 ON_PAPER = Departure(ExceptionKind.ON_PAPER)
 SUBSTITUTION = Departure(ExceptionKind.SUBSTITUTE)
 CORRECTION = Departure(ExceptionKind.CORRECTED)

@@ -54,6 +54,7 @@ STAND_IN_ROLES = (
     Role.RECORDS_CLERK,
 )
 """Roles that pass to a stand-in. Personal ones never do: council votes, signing, auditing, administration."""
+_NEVER_STAND_IN = frozenset({Role.AUDITOR, Role.ADMINISTRATOR})
 _ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE_TAG = "account:absence:entered"
 DISMISSED_TAG = "administrator:account:closed"
@@ -179,12 +180,16 @@ class Person:
     def list_unexpired_appointments(self, at: datetime) -> tuple[Appointment, ...]:
         return tuple(one for one in self.offices if not _has_appointment_ended(one, at))
 
+    def list_stand_in_duties(self, at: datetime) -> tuple[Appointment, ...]:
+        """List the roles that this person holds, or will hold, in the place of somebody absent."""
+        return tuple(one for one in self.list_unexpired_appointments(at) if one.in_place_of)
+
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
         """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.list_unexpired_appointments(at))
+            and not any(one.role in _NEVER_STAND_IN for one in self.list_unexpired_appointments(at))
         )
 
     def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
@@ -283,6 +288,7 @@ class Appoint(OnPerson):
         errors.OwnAccount,
         errors.OfficeUnknown,
         errors.OfficeHeld,
+        errors.StandsIn,
         errors.PeriodReversed,
         errors.DeadlineInPast,
     ]
@@ -418,7 +424,7 @@ class DismissPerson(OnPerson):
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = [errors.OwnAccount, errors.OfficeNotHeld, errors.OfficeHeld]
+    refusals = [errors.OwnAccount, errors.OfficeNotHeld, errors.OfficeHeld, errors.StandsIn]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
@@ -504,6 +510,8 @@ def _add_appointment(
         check_deadline_in_future(ends, begins)
     if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
+    if office.role in _NEVER_STAND_IN and case.list_stand_in_duties(at):
+        raise errors.StandsIn(name=case.name)
     appointment = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
     facts |= {} if last_day is None else {"ends_on": last_day.isoformat()}

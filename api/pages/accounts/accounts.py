@@ -248,7 +248,13 @@ def show_departure_page(account_id: str, ctx: SignedIn) -> Response:
         tasks[appointment][task.act] += 1
     return ctx.render_page(
         "people/leaving.html",
-        waiting=_summarise_pending_tasks(ctx, person),
+        waiting=[
+            *_summarise_pending_tasks(ctx, person),
+            *(
+                ctx.say("page.leaving.stands_in", name=ctx.name_lookup.names_by_account_id[absent_id])
+                for absent_id in dict.fromkeys(one.in_place_of for one in person.list_stand_in_duties(ctx.now))
+            ),
+        ],
         person=person,
         held=[(Office(one.role, one.scope_id), tasks[one]) for one in held],
         colleagues=_list_substitutes(ctx, person),

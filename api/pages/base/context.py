@@ -362,6 +362,9 @@ class PageContext(PageFormatter):
         """This page's saved form drafts, cached so that a form's content and revision come from the same read."""
         return self.container.database.form_drafts.list_drafts(self.actor.account_id, self.now, self.form_draft_path)
 
+    def may_nominate_for(self, unit_id: str) -> bool:
+        return self.actor.holds(Role.UNIT_OFFICER, unit_id, self.now) and self.name_lookup.is_unit_active(unit_id)
+
     def is_autosaved(self, act: str) -> bool:
         """Return whether this page would restore a draft of the act's form."""
         return self._restores_drafts and act not in VOTE_REVEALING_ACTS

@@ -49,7 +49,6 @@ from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
-from suyton.domain.authority import Role
 from suyton.domain.calendar import find_cut_off_day
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, has_merit_year_just_begun
@@ -94,7 +93,7 @@ def show_open_awards_or_form(
     ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
 ) -> Response:
     """Help to choose an award, or with unit and award show the proposal form, prefilled from query parameters."""
-    if not award_id or not _is_officer_of_active_unit(ctx, unit_id):
+    if not award_id or not ctx.may_nominate_for(unit_id):
         return render_proposal_start(ctx, list_proposable_awards(ctx), build_proposal_form_url)
     typed = FormData({**ctx.query_params, "year": str(year), "kind": kind})
     return _render_form_with_saved_draft(ctx, None, Form(typed), unit_id, award_id)
@@ -104,7 +103,7 @@ def show_open_awards_or_form(
 def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.get_visible_round(round_id)
-    if not award_id or not _is_officer_of_active_unit(ctx, unit_id) or not can_unit_still_propose(round_, unit_id):
+    if not award_id or not ctx.may_nominate_for(unit_id) or not can_unit_still_propose(round_, unit_id):
         open_in_round = [one for one in list_proposable_awards(ctx) if one.round and one.round.id == round_id]
         if len(open_in_round) == 1 and not award_id:
             return RedirectResponse(
@@ -167,10 +166,6 @@ def build_draft_url(round_: BlocRound | None, candidature: Candidature, draft_id
     """Build the URL under which a draft is saved. The id distinguishes several drafts for the same award."""
     url = build_proposal_form_url(round_, candidature)
     return f"{url}&{urlencode({'draft_id': draft_id})}" if draft_id else url
-
-
-def _is_officer_of_active_unit(ctx: PageContext, unit_id: str) -> bool:
-    return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
 def _render_proposal_form(
@@ -259,7 +254,7 @@ def download_paper_to_sign(
     draft_id: str = "",
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
-    check_visible(_is_officer_of_active_unit(ctx, unit_id), "unit", unit_id)
+    check_visible(ctx.may_nominate_for(unit_id), "unit", unit_id)
     round_ = ctx.get_visible_round(round_id) if round_id else None
     form = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
     _set_form_draft_url_and_title(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id), draft_id)

@@ -11,7 +11,13 @@ from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.nomination.summary import CaseSummary, PassWithUnprovenConditions, VoteResult
+from suyton.domain.nomination.summary import (
+    APPRAISAL_TAGS,
+    CaseSummary,
+    PassWithUnprovenConditions,
+    VoteResult,
+    find_valid_appraisal_entry,
+)
 from suyton.domain.record.record import NAMESAKE, Finding
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import DifferingOpinion
@@ -19,7 +25,7 @@ from suyton.domain.sitting.state import DifferingOpinion
 _OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)
 _RECEIPT_TAGS = list_audit_tags(NominationAct.SET_DAY_OF_RECEIPT)
 LEFT_DRAFT_TAGS = list_audit_tags(NominationAct.SEND_BACK)
-BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS, *LEFT_DRAFT_TAGS})
+BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS, *LEFT_DRAFT_TAGS, *APPRAISAL_TAGS})
 """The audit entries that `list_unusual_facts` reads."""
 
 
@@ -34,6 +40,7 @@ class UnusualKind(StrEnum):
     NOMINEE_ENDED = "nominee_ended"
     NAMED_LIKE_SIGNER = "named_like_signer"
     NAMED_LIKE_VOTER = "named_like_voter"
+    OWN_UNIT = "own_unit"
     SCORES_CORRECTED = "scores_corrected"
     NEGATIVE_AFTER_COUNCIL = "negative_after_council"
     NEGATIVE_OPINION = "negative_opinion"
@@ -150,6 +157,8 @@ def list_unusual_facts(
         found.append(UnusualFact(UnusualKind.PRIZE_REDUCED))
     if unclear := summary.unclear:
         found.append(UnusualFact(UnusualKind.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
+    if (passed := find_valid_appraisal_entry(case, entries)) and passed.facts.get("own_unit"):
+        found.append(UnusualFact(UnusualKind.OWN_UNIT, passed.account_name))
     if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
         found.append(UnusualFact(UnusualKind.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
     if case.lateness and case.lateness.waived_by:

@@ -2,9 +2,12 @@
 
 from datetime import UTC, datetime, timedelta
 
+import pytest
+
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, start_of_day
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
+from tests.pages.signing_in import open_as
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()
 AWAY = {
@@ -113,6 +116,35 @@ async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts
         await other.do("/movements", MOVEMENT | {"name": name}, 201)
     notices = [one["code"] for one in await standing_body.read_list("/notices")]
     assert notices == ["acted_in_your_place", "substitute_named"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("act", "body"),
+    [("absences/end", {}), ("absences", AWAY | {"substitute": "van-thu"}), ("dismissal", {"reason": "Nghỉ hưu"})],
+)
+async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_temporal, admin, act, body):
+    await admin.do("/people/so-noi-vu/absences", AWAY)
+    await admin.do_twice(f"/people/so-noi-vu/{act}", body)
+    notices = await (await sign_in_client(client_without_temporal, "so-y-te")).read_list("/notices")
+    assert [one["code"] for one in notices] == ["stand_in_duty_cut", "named_substitute"]
+
+
+@pytest.mark.slow
+async def test_the_absent_person_is_told_that_the_substitute_leaves(client_without_temporal, admin, standing_body):
+    await admin.do("/people/so-noi-vu/absences", AWAY)
+    assert "được cử làm thay" in (await open_as(client_without_temporal, "quan-tri", "/people/so-y-te/leaving")).words
+    await admin.do("/people/so-y-te/dismissal", {"reason": "Nghỉ hưu"})
+    assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"
+
+
+@pytest.mark.parametrize("role", ["administrator", "auditor"])
+async def test_a_substitute_becomes_an_administrator_or_auditor_only_after_that_duty(admin, role):
+    await admin.do("/people/so-noi-vu/absences", AWAY)
+    office = {"office": f"{role}/bac-kan", "begins_on": TODAY.isoformat()}
+    assert read_problem(await admin.act("/people/so-y-te/offices", office)) == (409, "stands_in")
+    await admin.do("/people/so-noi-vu/absences/end", {})
+    await admin.do("/people/so-y-te/offices", office)
 
 
 async def test_only_overlapping_absences_replace_each_other(admin, sqlite_database):

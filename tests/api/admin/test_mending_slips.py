@@ -110,3 +110,11 @@ async def test_a_final_act_says_so_on_its_review_page(standing_body, client_with
     review = await send_through_review(client_without_temporal, page.form(act), typed)
     assert FINAL in review.words
     assert next(iter(typed.values())) in review.words
+
+
+async def test_a_draft_for_a_unit_that_the_officer_has_left_says_why_it_does_not_open(admin, client_without_temporal):
+    url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&draft_id=1"
+    assert "Không thể lập" not in (await open_as(client_without_temporal, "so-y-te", url)).words
+    await admin.do("/people/so-y-te/offices", {"office": "unit_officer/so-tu-phap", "begins_on": format_day(0)})
+    await admin.do("/people/so-y-te/relief", {"office": "unit_officer/so-y-te"} | WHY)
+    assert "viết tiếp đề nghị của Sở Y tế" in (await open_as(client_without_temporal, "so-y-te", url)).words

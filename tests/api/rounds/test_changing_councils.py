@@ -179,6 +179,16 @@ async def test_a_draft_cites_a_movement_by_its_corrected_name(own_province):
     assert "Chuyển đổi số" in recipient["merit"]
 
 
+async def test_the_signer_and_the_auditor_see_that_the_appraiser_is_of_the_nominating_unit(own_province):
+    office = {"office": "unit_officer/so-y-te", "begins_on": format_today()}
+    await (await own_province.sign_in("quan-tri")).do("/people/so-noi-vu/offices", office)
+    case = await create_nomination_at(own_province.client, "in_signing", "so-y-te")
+    card = await open_as(own_province.client, "pho-chu-tich", f"/decisions/{case['decision_id']}")
+    assert "Người thẩm định là cán bộ của đơn vị đề nghị" in card.words
+    (listed,) = await (await own_province.sign_in("kiem-toan")).read_list("/exceptions", kind="against_record")
+    assert listed["details"]["own_unit"] == "Sở Y tế"
+
+
 async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees_it(own_province, monkeypatch):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
     await do_with_retries(await own_province.sign_in("pho-chu-tich"), f"{decision}/signature", {"secret": SECRET})

@@ -267,7 +267,8 @@ def _list_entry_conditions(kind: ExceptionKind) -> list[ColumnElement[bool]]:
 def _match_departure(tag: str, departure: Departure) -> ColumnElement[bool]:
     conditions = [EntryRow.tag == tag]
     if departure.fact:
-        conditions.append(EntryRow.facts[departure.fact].as_string().in_(departure.values))
+        value = EntryRow.facts[departure.fact].as_string()
+        conditions.append(value.in_(departure.values) if departure.values else value != "")
     if departure.stages:
         conditions.append(EntryRow.stage_from.in_(departure.stages))
     return and_(*conditions)

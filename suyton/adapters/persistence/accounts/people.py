@@ -17,7 +17,7 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
     read_chain_entries,
 )
-from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices
+from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, build_duty_cut_notices
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import (
     list_province_unit_ids,
@@ -174,6 +174,8 @@ def _apply_request_to_account(
     request.check_expected_revision(head.length)
     if isinstance(request, AdmitPerson | Appoint):
         _check_office_exists(session, case.province_id, request.office)
+    for notice in build_duty_cut_notices(step.entry, case, step.state):
+        insert_notice(session, notice)
     if isinstance(request, EnterAbsence):
         substitute = _require_eligible_substitute(session, case, request, at)
         for notice in build_absence_notices(step.entry, case, substitute):

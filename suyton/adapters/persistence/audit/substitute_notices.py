@@ -20,6 +20,18 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
             yield Notice(key, role, scope_id, own, code, entry.at, account_id, facts)
 
 
+def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Iterator[Notice]:
+    """Yield a notice to the other party of each substitution that an act on this person shortened or cancelled."""
+    named_again = entry.facts.get("substitute")
+    substitutes = {one.account_id for one in before.list_unexpired_substitutes(entry.at) if one not in after.stand_ins}
+    absent = {one.in_place_of for one in before.list_stand_in_duties(entry.at) if one not in after.offices}
+    for code, account_ids in (("stand_in_duty_cut", substitutes - {named_again}), ("substitute_lost", absent)):
+        for account_id in sorted(account_ids - {entry.account_id}):
+            key, own = f"{entry.chain}:{entry.key}:{code}:{account_id}", account_chain_id(account_id)
+            facts = {"by": entry.account_name, "name": before.name}
+            yield Notice(key, Role(entry.role), entry.scope_id, own, code, entry.at, account_id, facts)
+
+
 def make_substitute_acted_notice(entry: Entry) -> Notice | None:
     """Build the notice that tells an absent user that their substitute acted; None if no substitute did the act.
 
