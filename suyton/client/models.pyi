@@ -697,7 +697,7 @@ class UnitsOperations:
     def respell(self, unit_id: Id, *, name: str, short_name: str = ..., key: str | None = ...) -> Receipt: "Correct a typing mistake in a unit's name"
     def rotate(self, bloc_id: Id, year: int, *, leader_unit_id: Id, deputy_unit_id: Id, member_unit_ids: Many[Id] = ..., key: str | None = ...) -> Receipt: "Name who leads a bloc in a year"
     def set_parent(self, unit_id: Id, *, parent_id: Id, key: str | None = ...) -> Receipt: "Place a unit under another"
-    def take_back_change(self, unit_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Take back a unit's last change"
+    def take_back_change(self, unit_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Undo a unit's last change"
 
 class VerificationOperations:
     def by_code(self, code: str) -> PaperStanding: "Verify a document by its code"

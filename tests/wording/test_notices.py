@@ -13,7 +13,11 @@ from api.schemas.examples import MOVEMENT
 from suyton.adapters.features.exemplars.store import build_exemplar_notices, build_unit_report_reminders
 from suyton.adapters.persistence.accounts import assignments
 from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices, make_parent_acted_notice
-from suyton.adapters.persistence.audit.substitute_notices import build_absence_notices, make_substitute_acted_notice
+from suyton.adapters.persistence.audit.substitute_notices import (
+    build_absence_notices,
+    build_duty_cut_notices,
+    make_substitute_acted_notice,
+)
 from suyton.adapters.persistence.audit.undo_notices import make_undo_notice
 from suyton.adapters.persistence.cases.casework import build_casework_notices
 from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
@@ -25,7 +29,7 @@ from suyton.adapters.persistence.decisions.stalled_drafts import (
 )
 from suyton.adapters.persistence.maintenance.scheduled_jobs import SERVICE_SUBJECT, Job
 from suyton.adapters.persistence.records.record_conflicts import make_conflict_notice
-from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Appointment, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.announcements import announce_decision
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
@@ -44,7 +48,7 @@ from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult, OnNomination
-from suyton.domain.person import Person, PersonStage
+from suyton.domain.person import Person, PersonStage, Substitute
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
@@ -258,8 +262,11 @@ def substitute_notices():
     facts = {"begins_on": "2026-01-05", "ends_on": "2026-01-09", "in_place_of": "lan"}
     step = cases.apply_request(sitting(SittingStage.CONVENED), Cancel(build_actor(Role.COUNCIL_SECRETARY), "x"))
     entry = replace(step.entry, facts=facts)
-    people = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
-    yield from build_absence_notices(entry, *people)
+    lan, mai = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
+    yield from build_absence_notices(entry, lan, mai)
+    duty = Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, in_place_of="lan")
+    yield from build_duty_cut_notices(entry, replace(lan, stand_ins=(Substitute("mai", duty),)), lan)
+    yield from build_duty_cut_notices(entry, replace(mai, offices=(duty,)), mai)
     yield make_substitute_acted_notice(entry)
 
 

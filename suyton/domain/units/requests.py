@@ -110,7 +110,7 @@ class TakeBackUnitChange(OnUnit):
     """
 
     reason: Reason
-    endpoint = Endpoint("/taking-back", "Take back a unit's last change", name="take_back_change")
+    endpoint = Endpoint("/taking-back", "Undo a unit's last change", name="take_back_change")
     example = {"reason": "Ghi nhầm đơn vị."}
     refusals = [errors.CaseChanged, errors.NoUnitChange, errors.OwnUnitGains]
 

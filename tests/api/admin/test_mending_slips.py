@@ -48,7 +48,7 @@ async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(stan
     await standing_body.do(f"{UNIT}/spelling", {"name": "Sở Y Tế"})
     await standing_body.do(f"{UNIT}/parent", {"parent_id": "so-tu-phap"})
     later = build_ending(180, successor_id="so-tu-phap")
-    assert "take that change back" in (await standing_body.act(f"{UNIT}/merger", later)).text
+    assert "undo that change" in (await standing_body.act(f"{UNIT}/merger", later)).text
 
     page = await open_as(client_without_temporal, "so-noi-vu", UNIT)
     assert "Sẽ sáp nhập vào Sở Tư pháp" in page.words

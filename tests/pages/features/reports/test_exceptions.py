@@ -180,7 +180,7 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
 async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
     page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind={kind}")
     assert "Đã xem bản giấy" in page.words
-    assert ("cán bộ của đơn vị đề nghị" in page.words) is (kind == "substitute")
+    assert "Người thẩm định là cán bộ của đơn vị đề nghị" in page.words
     assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words
 
 
