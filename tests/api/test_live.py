@@ -42,6 +42,7 @@ async def first(words: AsyncIterator[LiveUpdate]) -> LiveUpdate:
     return await anext(words)
 
 
+@pytest.mark.slow
 async def test_many_listeners_share_one_query_and_receive_only_what_is_theirs():
     repository = Register()
     changes = ChangeWatcher(cast(ChangeQueries, repository))

@@ -55,6 +55,7 @@ def test_equal_items_do_not_make_the_pages_endless():
     assert (last.items, last.next_cursor) == (["a"], "")
 
 
+@pytest.mark.slow
 async def test_every_collection_without_an_id_in_its_path_can_be_paged(auditor, admin):
     paths = [one.path for one in ROUTES if one.methods == {"GET"} and "cursor" in one.query_param_names]
     paged = 0

@@ -202,6 +202,7 @@ def list_stated_defaults():
     yield from ((name, value) for value, name in re.findall(r"Default: (\S+)\.\n +(SUYTON_\w+):", COMPOSE))
 
 
+@pytest.mark.slow
 def test_every_stated_default_is_the_settings_own_and_the_handbook_omits_none():
     needed = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "temporal:7233", "SUYTON_STORE_DIR": "/a"}
     defaults, stated = Settings.read(needed), list(list_stated_defaults())

@@ -8,6 +8,8 @@ import pytest
 
 from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, sources
 
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
+
 CODE_NAME = re.compile(r"[A-Z][a-z]+[A-Z]\w*|[A-Za-z]*_\w+")
 """A name that cannot be an ordinary word: `ListAct`, `apply_act` or `LIST_SIGNALS`."""
 OF_OTHER_SOFTWARE = {"AlertExceedsMax", "SimpleSigner", "_x000D_", "cosigned_message", "sodium_pad"}
@@ -35,7 +37,6 @@ def list_words_outside_docstrings(source):
     return set(re.findall(r"\w+", " ".join(texts)))
 
 
-@pytest.mark.slow
 def test_every_cited_name_stands_in_the_code():
     words = {word for source in sources(*PRODUCT) for word in list_words_outside_docstrings(source)}
     words |= {

@@ -13,6 +13,8 @@ from importlinter.cli import lint_imports
 
 from tests.architecture.source import PRODUCT, ROOT, sources
 
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
+
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
 
 
@@ -28,7 +30,6 @@ def list_package_names(requirements):
     return {re.split(r"[^\w.-]", one)[0].lower().replace("_", "-") for one in requirements}
 
 
-@pytest.mark.slow
 def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
     """The benchmarks also use the tests' factories, which are held to the same rule."""
     declared = list_package_names(PROJECT["dependencies"])

@@ -9,6 +9,8 @@ import pytest
 
 from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, Source, sources
 
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
+
 EMPTY_NAMES = {"common", "core", "helper", "helpers", "manager", "managers", "misc", "shared", "util", "utils"}
 EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Util", "Utils")
 
@@ -49,7 +51,6 @@ def test_a_handlers_parameter_is_named_for_what_it_is(name):
     assert not named
 
 
-@pytest.mark.slow
 def test_tests_are_sentences():
     """Three words at least: what is tested, and what is expected of it."""
     short = [

@@ -6,6 +6,8 @@ import pytest
 
 from tests.architecture.source import PRODUCT, Source, sources
 
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
+
 IMPURE_MODULES = {
     "asyncio.subprocess",
     "os",
@@ -105,7 +107,6 @@ def held_by(source: Source) -> set[str]:
     return {ast.unparse(target) for target in targets}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("place", ["workflows", "suyton/domain"])
 def test_no_case_leaves_anything_behind_for_the_next(place):
     """All workflows of a worker share its modules: what one changed there, another would read."""

@@ -9,6 +9,8 @@ from suyton.domain.errors import ALL_ERRORS, DomainError
 from suyton.wording import Wording
 from tests.architecture.source import PRODUCT, Source, sources
 
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
+
 TABLE = "suyton/domain/errors.py"
 BY_NAME = {kind.__name__: kind for kind in ALL_ERRORS.values()}
 SENTENCES = Wording.load().sentences["en"]
@@ -18,7 +20,6 @@ def facts_needed(kind: type[DomainError]) -> set[str]:
     return {name for _, name, _, _ in Formatter().parse(SENTENCES[f"error.{kind.code}"]) if name}
 
 
-@pytest.mark.slow
 def test_no_refusal_is_declared_outside_the_table():
     elsewhere = [
         f"{source.place(node)} {node.name}"

@@ -4,7 +4,11 @@ import ast
 import re
 from collections.abc import Iterator
 
+import pytest
+
 from tests.architecture.source import PRODUCT, Source, sources
+
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 HEADING = re.compile(r"^\s*# The released names?\.$", re.M)
 WITH_ALIASES = [source for source in sources(*PRODUCT) if HEADING.search(source.text)]

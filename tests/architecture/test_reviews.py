@@ -2,8 +2,12 @@
 
 import ast
 
+import pytest
+
 from api.pages.base.reviews import require_review_confirmed
 from tests.architecture.source import sources
+
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 COMPARING = {
     "api/pages/base/reviews.py",

@@ -2,7 +2,11 @@
 
 import ast
 
+import pytest
+
 from tests.architecture.source import sources
+
+pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 UNFILTERED_FOR = {
     "api/pages/decisions/papers.py": "the public list",

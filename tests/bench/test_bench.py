@@ -32,6 +32,7 @@ time.sleep(60)
 """
 
 
+@pytest.mark.slow
 def test_the_launcher_counts_the_sql_of_the_version_on_the_path(tmp_path):
     (tmp_path / "suyton.py").write_text(A_VERSION)
     ours, theirs = Pipe()

@@ -115,6 +115,7 @@ PLACES = list(_places(json.loads(DOCUMENT)))
 ODD = st.one_of(st.none(), st.booleans(), st.integers(-3, 20), st.text(max_size=3), st.just([]), st.just({}))
 
 
+@pytest.mark.slow
 @settings(max_examples=150, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(place=st.sampled_from(PLACES), odd=ODD)
 def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(place, odd):

@@ -101,6 +101,7 @@ def test_the_data_folder_can_stand_before_or_after_the_subcommand(line, capsys):
     assert "There is no database in there." in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_help_and_the_client_do_not_import_the_service():
     script = (
         "import sys; from suyton.__main__ import run\n"

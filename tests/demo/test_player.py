@@ -120,6 +120,7 @@ def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch):
             player.wait_until_past_stages("so-y-te", "/rounds/r", {"balloting"})
 
 
+@pytest.mark.slow
 def test_a_broken_request_is_not_retried_once_the_service_is_stopping():
     sent = []
 

@@ -92,6 +92,7 @@ async def test_a_refusal_keeps_what_was_typed_and_says_why_at_the_top(clerk, rec
     assert refused.form("withdraw").value("key") != page.form("withdraw").value("key")
 
 
+@pytest.mark.slow
 async def test_every_wrong_field_is_marked_and_listed_with_a_link(clerk, recorded):
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     answer = await send(clerk, page.form("extend_sitting"), {"until": "mai", "reason": ""})

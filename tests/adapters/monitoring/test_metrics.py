@@ -80,6 +80,7 @@ def test_requests_are_labelled_by_their_route_and_refusals_by_their_code(watched
     assert "2024.vhxh" not in watched.figures
 
 
+@pytest.mark.slow
 def test_metrics_are_served_while_the_database_is_unavailable(sqlite_database):
     with Database.connect("sqlite:///nowhere/suyton.db") as unavailable:
         address = f"127.0.0.1:{find_free_port()}"

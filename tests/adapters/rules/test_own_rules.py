@@ -211,6 +211,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order():
     assert calculate_prize(rulebook.award("state_order"), unit, rulebook, TODAY, order) == 50_600_000
 
 
+@pytest.mark.slow
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
     def wage(vnd: str, since: str) -> OwnRule:
         return SetRule(STANDING, "money.base_wage", (vnd, since), SOURCE.source, True).own

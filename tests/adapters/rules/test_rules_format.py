@@ -185,6 +185,7 @@ def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
     assert ours.pack_sha256 != theirs.pack_sha256
 
 
+@pytest.mark.slow
 def test_a_raised_version_is_part_of_what_a_case_records(rule_files):
     rule_files.change("packs/2024-01/pack.toml", "version = 5", "version = 6")
     rule_files.change(SON_HA, "province_id", "version = 3\nprovince_id")

@@ -129,6 +129,7 @@ def test_a_name_keeps_a_beginning_that_is_no_bullet(name):
     assert trim_name(name) == name
 
 
+@pytest.mark.slow
 @FEW_EXAMPLES
 @given(st.lists(st.sampled_from(["Khối Một", "Khối Hai", "Khối Ba", None]), min_size=1, max_size=6))
 def test_an_empty_cell_is_empty_or_a_guess_and_never_a_guess_in_a_column_that_repeats(blocs):

@@ -72,6 +72,7 @@ ODS_ROW = element(
 )
 
 
+@pytest.mark.slow
 @fuzz
 @given(join_some(ODS_ROW, most=3))
 def test_any_ods_rows_are_read_or_refused(rows):
@@ -87,6 +88,7 @@ XLSX_CELL = element(
 )
 
 
+@pytest.mark.slow
 @fuzz
 @given(join_some(XLSX_CELL, most=4))
 def test_any_xlsx_cells_are_read_or_refused(cells):

@@ -27,6 +27,7 @@ def test_a_file_is_read_in_one_subprocess_however_often_it_is_previewed(monkeypa
     assert read_worksheets(BytesIO(content)) == read_worksheets_of_any_format(content)
 
 
+@pytest.mark.slow
 def test_a_file_that_exhausts_the_subprocess_is_refused_with_the_limits(monkeypatch):
     monkeypatch.setattr(workbook, "_sandbox", SandboxedProcess(memory_mb=100))
     nested = zip_parts({"content.xml": b"<a>" * 3_000_000})

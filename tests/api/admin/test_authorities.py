@@ -205,6 +205,7 @@ async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
     assert "tương lai" in answer.json()["detail"]
 
 
+@pytest.mark.slow
 async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause(admin, authority):
     revoked, halved = authority.below("A"), authority.below("B")
     below = revoked.below("C")

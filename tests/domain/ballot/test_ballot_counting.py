@@ -199,6 +199,7 @@ def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler
     assert tally_ballot(box, mixed) == tally_ballot(box, papers)
 
 
+@pytest.mark.slow
 @given(votes(), rules_drawn)
 def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_one_cut(vote, rules):
     slate, electorate, papers = vote

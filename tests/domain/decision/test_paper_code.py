@@ -40,6 +40,7 @@ def test_a_printed_code_is_read_back(code):
     assert parse_lookup_code(format_lookup_code(code).lower()) == code
 
 
+@pytest.mark.slow
 @given(st.text(max_size=80))
 def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
     code = parse_lookup_code(typed)

@@ -55,6 +55,7 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
     assert case.stage is expected
 
 
+@pytest.mark.slow
 @given(route=routes(), at=st.integers(0, 9), cause=st.sampled_from(HoldCause))
 def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cause):
     case = forward(replace(build_nomination(), route=route))

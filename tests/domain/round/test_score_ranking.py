@@ -84,6 +84,7 @@ points = st.fixed_dictionaries({one.code: st.decimals(0, one.maximum, places=0).
 RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 
 
+@pytest.mark.slow
 @given(st.lists(points, min_size=1, max_size=8), RULES)
 def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, rules):
     lines = placed(rules, *(scored(f"u{n}", one) for n, one in enumerate(given_)))

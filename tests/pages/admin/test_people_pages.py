@@ -5,6 +5,7 @@ from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
 import httpx
+import pytest
 
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
@@ -18,6 +19,7 @@ CHOSEN = "con mèo ngủ trên mái nhà"
 HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
 
 
+@pytest.mark.slow
 async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     answer = await visitor.post(form.action, data=form.fields | NEW)

@@ -15,6 +15,7 @@ from tests.pages.signing_in import open_as, sign_in
 NOW = datetime.now(UTC)
 
 
+@pytest.mark.slow
 async def test_each_person_is_given_what_lies_before_them(clerk):
     signer = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
     assert signer.fields["here"] == ["d-1"]
@@ -41,6 +42,7 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
         assert expected in page_text, expected
 
 
+@pytest.mark.slow
 async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(clerk, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.correcting("d-7", "d-0", populated.database.cases.load_nominations(names))
@@ -92,6 +94,7 @@ def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
     return at.container.case_queries.list_user_tasks(at.actor, at.now)
 
 
+@pytest.mark.slow
 async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says_so(visitor, app):
     before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")

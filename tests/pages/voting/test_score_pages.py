@@ -17,6 +17,7 @@ from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as, sign_in
 
 
+@pytest.mark.slow
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor):
     await sign_in(visitor, CHECKED)
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")

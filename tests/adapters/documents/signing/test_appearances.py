@@ -59,6 +59,7 @@ def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) 
     return sum(map(colour, every)) / len(every)
 
 
+@pytest.mark.slow
 def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pictures):
     places = render_decision().places
     assert share(render_area(with_pictures.paper, places[SIGNATURE]), is_blue) == 0
@@ -75,6 +76,7 @@ def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pict
     assert share(right, is_blue) > 0.01
 
 
+@pytest.mark.slow
 def test_the_seal_is_rendered_at_its_real_size(with_pictures):
     place = render_decision().places[SEAL]
     assert (place.width, place.height) == (36, 36)

@@ -15,6 +15,7 @@ def settings(tmp_path: Path) -> Settings:
     return Settings(database_url="sqlite:///x.db", temporal_address="localhost:7233", store_dir=tmp_path)
 
 
+@pytest.mark.slow
 def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, kit):
     signing = build_signing_adapters(settings)
     assert catch_refusal_code(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"

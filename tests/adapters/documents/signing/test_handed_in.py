@@ -2,6 +2,8 @@
 
 from io import BytesIO
 
+import pytest
+
 from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
@@ -18,6 +20,7 @@ from tests.adapters.documents.samples import RENDERER
 from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, catch_refusal_code
 
 
+@pytest.mark.slow
 def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
     trust = TrustFolder(None, MirroredFiles(store, lambda: named).sync_folder)

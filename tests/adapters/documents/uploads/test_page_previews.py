@@ -41,6 +41,7 @@ def test_a_stamp_that_was_added_below_the_text_is_shown(tmp_path):
     assert picture.getpixel((picture.width - 70, picture.height - 70)) == pytest.approx((255, 0, 0), abs=5)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [(298, 421), (4960, 7016)])
 def test_a_page_of_any_size_is_drawn_at_one_width(tmp_path, size):
     writer, file = PdfWriter(), BytesIO()

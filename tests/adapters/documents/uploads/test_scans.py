@@ -23,6 +23,7 @@ def read(*contents):
         return scan, content.read()
 
 
+@pytest.mark.slow
 def test_a_pdf_is_stored_as_it_is():
     scan, content = read(build_plain_pdf("scan"))
     assert content == build_plain_pdf("scan")
@@ -48,6 +49,7 @@ def test_photos_of_any_size_become_pages_of_one_size():
     assert {tuple(map(round, page.get_size())) for page in pypdfium2.PdfDocument(content)} == {(595, 842)}
 
 
+@pytest.mark.slow
 def test_a_grey_scan_with_16_bits_keeps_its_grey():
     _, content = read(photo("PNG", colour=100 * 256, mode="I;16"))
     assert pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil().getpixel((300, 400)) == 100

@@ -46,6 +46,7 @@ def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does
     assert quorum(rulebooks.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
 
 
+@pytest.mark.slow
 def test_every_edition_can_be_read_when_others_have_followed(database, rulebooks):
     set_by(database, QUORUM, "k1")
     first = opened(database, rulebooks, "so-y-te")
