@@ -15,6 +15,7 @@ from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot import ballot
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
 from suyton.domain.ballot.published import PublishedCount
+from suyton.domain.calendar import start_of_day, to_local_date
 from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
@@ -87,8 +88,9 @@ class Registrar:
         return self.database.accounts.get_actor(found[login])
 
     def act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
-        """Build an act dated about five days ago, a minute after the previous one."""
-        at = self.now - timedelta(days=5) + timedelta(minutes=next(self._minutes))
+        """Build an act dated five days ago, a minute after the previous one. They begin early, so as to share a day."""
+        at = start_of_day(to_local_date(self.now) - timedelta(days=5)) + timedelta(hours=8, minutes=next(self._minutes))
+        at = at.astimezone(UTC)
         return Act(next(self._keys), who, at, reason, papers)
 
     def done(self, case: CaseT, request: Request[CaseT]) -> CaseT:

@@ -13,6 +13,7 @@ from unittest.mock import patch
 import uvloop
 
 from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.nomination import Clock
 from tests.simulation.director import Director, id_of
 from tests.simulation.games import Game, Opening, explore
 from tests.simulation.openings import changing_attendance, shared_initiatives, years_of_a_movement
@@ -118,6 +119,10 @@ async def quota_changes_between_two_cases(d: Director) -> None:
     await d.attempt("sitting.add_items", sitting, nomination_ids=[id_of(await d.appraise(UNITS[2], FIGHTER, "merit"))])
 
 
+async def draft_is_sent_back(d: Director) -> None:
+    await d.do("decision.send_back", await d.draft(await d.appraise(UNIT)))
+
+
 def _find_nothing(*_, **__) -> set:
     return set()
 
@@ -161,6 +166,9 @@ GUARDS = {
         ),
     ),
     Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks.list_complaint_tasks", complaint_about_a_refusal),
+    Invariant.DEADLINE_FOLLOWS_STAGE: Guard(
+        "suyton.domain.nomination.stage_changes.start_stage_clock", draft_is_sent_back, lambda *_: Clock()
+    ),
     Invariant.OUTCOME_ANNOUNCED: Guard("suyton.domain.sitting.announcements.announce", sitting_is_cancelled),
     Invariant.NOTICES_TRUE: Guard("suyton.domain.decision.announcements.announce", draft_goes_to_another_signer),
     Invariant.WITHIN_ALLOWANCE: Guard(

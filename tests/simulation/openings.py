@@ -196,6 +196,17 @@ async def slow_appraisal(d: Director) -> None:
     await d.do("casework.release_officer", casework)
 
 
+async def ways_back(d: Director) -> None:
+    """A case with an open consultation ends and goes on in several ways, and its complaint becomes overdue."""
+    case = await d.do("nomination.consult", await d.propose(UNITS[0]))
+    await d.do_all(case, "withdraw", "take_back", "return_for_supplement")
+    await d.do("nomination.refuse", case, ground="dossier")
+    await d.wait(45)
+    await d.do_all(case, "resubmit", "refuse", "complain", "take_back", "complain")
+    await d.wait(60)
+    await d.do("nomination.answer_complaint", case, upheld=True)
+
+
 async def opinions_after_council(d: Director) -> None:
     """Two bodies give their opinions in turn, one of them twice, and then the name is published."""
     await d.set_rule("opinions", "Ban Thường vụ; Ủy ban", FIGHTER)
@@ -460,6 +471,7 @@ OPENINGS = (
     annulled_entries,
     years_later,
     slow_appraisal,
+    ways_back,
     opinions_after_council,
     own_award,
     votes_on_paper,

@@ -20,7 +20,7 @@ from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
-from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS
+from suyton.adapters.persistence.maintenance.pending_upgrades import RESTART_OLD_RUNS, START_LOST_DEADLINES
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import DomainError
@@ -61,6 +61,7 @@ class RunningCaseUpgrade:
                 await send_signal(
                     self._client, f"nomination:{case_id}", RecoverableWorkflow.catch_up, UnknownAct(key="")
                 )
+        await run_in_threadpool(self._database.upgrades.mark_done, START_LOST_DEADLINES)
 
     async def _restart_old_runs(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
         replayer = Replayer(

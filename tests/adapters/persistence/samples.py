@@ -15,7 +15,7 @@ from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Pr
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Clock, Nomination
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import STAGES_THAT_LOST_DEADLINES, NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
@@ -95,7 +95,8 @@ def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomin
 def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any) -> Nomination:
     """Store a case at this stage, with ``changes`` applied."""
     step = at_stage(stage, unit_id)
-    state = replace(step.state, **changes)
+    due_at = NOW + timedelta(days=14) if stage in STAGES_THAT_LOST_DEADLINES else None
+    state = replace(step.state, **{"due_at": due_at} | changes)
     database.cases.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
     return state
 

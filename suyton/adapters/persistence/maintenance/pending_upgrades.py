@@ -25,6 +25,7 @@ from suyton.domain.signals import Message, address_to_nominations, build_withdra
 from suyton.domain.sitting.state import Sitting
 
 STORE_UNSENT_MESSAGES, RESTART_OLD_RUNS = "store_unsent_messages", "restart_old_runs"
+START_LOST_DEADLINES = "start_lost_deadlines"
 
 _LISTS_THAT_MAY_OWE = union(
     select("round:" + RoundRow.id).where(~RoundRow.is_closed),

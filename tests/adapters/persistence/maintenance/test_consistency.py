@@ -379,6 +379,13 @@ def test_lost_tasks_are_written_again(awards):
     repair(awards)
 
 
+def test_a_case_that_has_lost_its_deadline_gets_a_new_period(awards):
+    awards.propose(due_at=None)
+    assert found(awards) == [(Invariant.DEADLINE_FOLLOWS_STAGE, CASE, remedies.REPAIR_DATA)]
+    repair(awards)
+    assert awards.case("n1").due_at > datetime.now(UTC)
+
+
 def test_a_task_that_cannot_be_done_is_listed(awards):
     awards.propose(destroyed_at=NOW)
     assert found(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.REVIEW)]

@@ -10,3 +10,4 @@ depends_on = None
 
 def upgrade() -> None:
     op.execute("INSERT INTO pending_upgrades (name) VALUES ('restart_old_runs') ON CONFLICT DO NOTHING")
+    op.execute("INSERT INTO pending_upgrades (name) SELECT 'start_lost_deadlines' FROM nominations LIMIT 1")
