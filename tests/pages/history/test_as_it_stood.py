@@ -28,7 +28,7 @@ PAST_DAY_BANNER = "24:00"
 @pytest.fixture
 def then(populated: Registrar) -> str:
     """The day by whose end all acts are done: the registrar dates them five days back, a minute apart."""
-    return f"{(populated.now - timedelta(days=5)).astimezone(HANOI) + timedelta(hours=3):%Y-%m-%d}"
+    return f"{(populated.now - timedelta(days=5)).astimezone(HANOI):%Y-%m-%d}"
 
 
 @pytest.fixture
