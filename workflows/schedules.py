@@ -16,9 +16,11 @@ from temporalio.client import (
     ScheduleIntervalSpec,
     ScheduleRange,
     ScheduleSpec,
+    ScheduleState,
     ScheduleUpdate,
     ScheduleUpdateInput,
 )
+from temporalio.service import RPCStatusCode
 
 from workflows.base.ids import LETTERS, LETTERS_AT_ONCE, PORTAL, REMINDERS, TASK_QUEUE, VERIFICATION
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
@@ -26,6 +28,8 @@ from workflows.features.email import EmailWorkflow
 from workflows.features.exemplars import RemindersWorkflow
 from workflows.features.portal import PortalWorkflow
 from workflows.verification import VerificationWorkflow
+
+UPDATE_WITHIN = timedelta(seconds=10)
 
 
 def _make_daily_spec(hour: ScheduleRange, minute: ScheduleRange) -> ScheduleSpec:
@@ -106,7 +110,21 @@ async def _upsert_schedule(client: Client, name: str, schedule: Schedule, *, at_
     def keep_state(current: ScheduleUpdateInput) -> ScheduleUpdate:
         return ScheduleUpdate(replace(schedule, state=current.description.schedule.state))
 
-    try:
+    with suppress(ScheduleAlreadyRunningError):
         await client.create_schedule(name, schedule, trigger_immediately=at_once)
-    except ScheduleAlreadyRunningError:
-        await client.get_schedule_handle(name).update(keep_state)
+        return
+    try:
+        await client.get_schedule_handle(name).update(keep_state, rpc_timeout=UPDATE_WITHIN)
+    except RPCError as error:
+        if error.status not in {RPCStatusCode.CANCELLED, RPCStatusCode.DEADLINE_EXCEEDED}:
+            raise
+        await _replace_schedule(client, name, schedule)
+
+
+async def _replace_schedule(client: Client, name: str, schedule: Schedule) -> None:
+    """Replace a schedule that does not answer. After a stop of months, it first goes through every missed time."""
+    listed = [one.schedule async for one in await client.list_schedules() if one.id == name]
+    is_paused = any(one and one.state.paused for one in listed)
+    await client.get_schedule_handle(name).delete()
+    with suppress(ScheduleAlreadyRunningError):  # another worker was quicker
+        await client.create_schedule(name, replace(schedule, state=ScheduleState(paused=is_paused)))

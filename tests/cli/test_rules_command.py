@@ -106,8 +106,8 @@ def test_acts_tells_who_may_do_what_at_which_stage(capsys):
     assert lines[0] == "nomination"
     place = lines.index("  refuse: standing_officer (with a reason)")
     assert lines[place + 1] == (
-        "      at awaiting_council, awaiting_decision, awaiting_opinions, in_appraisal"
-        " → refused [standing:nomination:refused]"
+        "      at awaiting_council, awaiting_decision, awaiting_fresh_ballot, awaiting_opinions,"
+        " awaiting_unit_decision, in_appraisal, returned → refused [standing:nomination:refused]"
     )
     everything = _told(capsys, "acts")
     assert {"round", "sitting", "decision", "account"} <= {*everything.splitlines()}

@@ -14,7 +14,8 @@ Each archive is the embedded service's folder. Never regenerate them.
   lost their deadline, and two of them had further acts. Two refused cases have an open complaint and an open
   consultation. One round's scores were corrected during its ballot, which is still open, and another's after the count.
 
-The timers of these folders fall due soon after they were made. A test must pass both before and after that.
+The timers of these folders fall due soon after they were made. A test must pass both before and after that. The
+certificates with which their decisions are signed expire in December 2036.
 """
 
 import os

@@ -1,9 +1,12 @@
 """The audit log is verified automatically, and the result is stored."""
 
 import asyncio
+from unittest.mock import patch
 
 import pytest
 from sqlalchemy import text
+from temporalio.client import ScheduleHandle
+from temporalio.service import RPCError, RPCStatusCode
 from temporalio.testing import ActivityEnvironment
 
 from activities.verification import VerificationActivities
@@ -45,6 +48,25 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
         await schedule.pause()
         await register_attributes_and_schedules(client)
         assert (await schedule.describe()).schedule.state.paused
+
+
+async def test_a_schedule_that_does_not_answer_is_replaced_and_stays_paused():
+    async def list_paused():
+        return [one.id async for one in await client.list_schedules() if one.schedule and one.schedule.state.paused]
+
+    async with running_dev_server() as server:
+        client = server.client
+        await register_attributes_and_schedules(client)
+        schedule = client.get_schedule_handle(VERIFICATION)
+        await schedule.pause()
+        before = await schedule.describe()
+        await wait_until(list_paused)
+        timeout = RPCError("Timeout expired", RPCStatusCode.CANCELLED, b"")
+        with patch.object(ScheduleHandle, "update", side_effect=timeout):
+            await register_attributes_and_schedules(client)
+        after = await schedule.describe()
+        assert after.info.created_at > before.info.created_at
+        assert after.schedule.state.paused
 
 
 async def test_a_walk_that_was_ended_is_not_made_again(database):
