@@ -212,6 +212,7 @@ def _build_paper_sources(
         settings.public_url,
         database.paper_entries,
         database.user_data,
+        database.cases.find_signer_name,
     )
 
 

@@ -76,8 +76,8 @@ class Complaint(TypedDict): text: str; at: str; due_at: str | None; upheld: bool
 class Condition(TypedDict): id: str; measure: Measure; citation: Citation; any_of: list[str]; years: int; count: int; at_least: Ratio | None; evidence: list[str]; held: list[Holding]; kinds: list[CommendationKind]; name_vi: str; name_en: str; formerly: list[str]
 class Consultation(TypedDict): id: str; agency_id: str; agency_name: str; question: str; asked_at: str; due_at: str; answer: AgencyAnswer; answered_at: str | None; remark: str; letter: str; is_required: bool; resumes: bool
 class CopyHint(TypedDict): nomination_id: str; has_same_report: bool; has_same_summary: bool
-class CorrectedDetails(TypedDict): post: str; unit: str; merit: str
-class CorrectedText(TypedDict): post: NotRequired[str]; unit: NotRequired[str]; merit: NotRequired[str]
+class CorrectedDetails(TypedDict): post: str; unit: str; merit: str; erase: list[Literal['post']]
+class CorrectedText(TypedDict): post: NotRequired[str]; unit: NotRequired[str]; merit: NotRequired[str]; erase: NotRequired[Many[Literal['post']]]
 class Council(TypedDict): id: str; name: str; province_id: str; founding_decision: str; seats: list[Seat]
 class Criterion(TypedDict): code: str; name: str; group: str; maximum: str; kind: CriterionKind; evidence: bool
 CriterionAdvice: TypeAlias = Literal['keep', 'change', 'drop']
@@ -473,7 +473,7 @@ class ListsOperations:
 
 class MovementsOperations:
     def correct_movement(self, movement_id: Id, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Correct a movement's name and dates"
-    def join_movement(self, movement_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, headcount: int | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Join a movement"
+    def join_movement(self, movement_id: Id, *, unit_id: Id, award_ids: Many[Id], targets: str, headcount: int | None = ..., erase: Many[Literal['headcount']] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Join a movement"
     def launch_movement(self, *, name: str, begins_on: dt.date | str, ends_on: dt.date | str, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a movement"
     def list(self, *, on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ...) -> Iterator[Movement]: "The movements"
     def remove_movement_allowance(self, movement_id: Id, *, name: str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Remove an allowance of a movement"
@@ -524,7 +524,7 @@ class NominationsOperations:
     def refuse(self, nomination_id: Id, *, reason: str, ground: RefusalGround | None = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Refuse a nomination"
     def release_officer(self, nomination_id: Id, *, instead_of: str | None = ..., key: str | None = ...) -> Receipt: "Leave a dossier unassigned"
     def report(self, nomination_id: Id) -> bytes: "The achievement report as a Word draft"
-    def resubmit(self, nomination_id: Id, *, summary: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., remark: str = ..., honorific: Honorific | None = ..., post: str = ..., address: str = ..., merit: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Send the updated dossier"
+    def resubmit(self, nomination_id: Id, *, summary: str = ..., dossier: Many[Path | DocumentReferenceInput | DocumentReference] = ..., remark: str = ..., honorific: Honorific | None = ..., post: str = ..., address: str = ..., merit: str = ..., erase: Many[Literal['summary', 'honorific', 'post', 'address', 'merit']] = ..., remove: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Send the updated dossier"
     def return_for_supplement(self, nomination_id: Id, *, reason: str, to_bring: Many[str] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Return a dossier for changes"
     def set_day_of_receipt(self, nomination_id: Id, *, received_on: dt.date | str, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Enter the real day of receipt"
     def summary(self, nomination_id: Id) -> NominationSummary: "Where a nomination is, and who approved it"

@@ -5,6 +5,9 @@ import unicodedata
 from dataclasses import dataclass
 from enum import StrEnum
 
+OTHER_KIND = "other"
+"""The kind of a paper that no rule asks for. Such papers do not replace each other."""
+
 
 @dataclass(frozen=True)
 class DocumentReference:
@@ -14,7 +17,7 @@ class DocumentReference:
     size: int
     media_type: str
     name: str = ""
-    kind: str = "other"
+    kind: str = OTHER_KIND
     """The paper's kind in the dossier: a key of the award's dossier list in the rule pack."""
 
 

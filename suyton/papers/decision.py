@@ -54,7 +54,7 @@ def format_correction_title(
 ) -> str:
     corrected = {"tên"} if names else set()
     for one in corrections.values():
-        changes = {"chức vụ": one.post, "đơn vị": one.unit, "thành tích": one.merit}
+        changes = {"chức vụ": one.changes_post, "đơn vị": one.unit, "thành tích": one.merit}
         corrected |= {what for what, new in changes.items() if new}
     return (
         f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_format_decision_citation(issued)}"

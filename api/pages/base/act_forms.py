@@ -59,6 +59,12 @@ from suyton.domain.units.province_settings import FoundProvince
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 
+ERASE_FIELD = "erase"
+"""The field of a request in which an empty value means “unchanged”. It names the fields to empty instead.
+
+Its form hides the names of the fields that were shown filled in, and those that come back empty are erased.
+"""
+
 ActEffects = Sequence[tuple[str, str]]
 """The effects of an act as (label, value) pairs, shown before an irreversible act is recorded."""
 
@@ -156,6 +162,10 @@ def build_act_form(
     ctx: PageContext, request_class: type[Request[Any]], options: FormOptions = NO_FORM_OPTIONS
 ) -> ActForm:
     optional = {one.name for one in fields(request_class) if one.default is not MISSING}
+    filled = " ".join(name for name in _list_erasable_fields(request_class) if options.defaults.get(name, "") != "")
+    options = replace(
+        options, defaults={**options.defaults, ERASE_FIELD: filled}, hidden={*options.hidden, ERASE_FIELD}
+    )
     form_fields = [
         _build_form_field(ctx, name, hint, options, is_required=name not in optional)
         for name, hint in map_input_field_types(request_class).items()
@@ -168,6 +178,11 @@ def build_act_form(
     papers = [replace(one, takes_several=takes_several) for one in options.papers]
     extra = papers, lead, options.is_grave, options.reveals, options.outlook
     return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_task_url(ctx, request_class))
+
+
+def _list_erasable_fields(request_class: type) -> tuple[str, ...]:
+    hint = map_input_field_types(request_class).get(ERASE_FIELD)
+    return get_args(get_args(hint)[0]) if hint else ()
 
 
 def _describe_act_to_be_undone(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
@@ -407,7 +422,7 @@ def _parse_request_fields(
         for blank, instead in _OPTIONAL_IF_FILLED.get(request_class, {}).items()
         if any(form.get_all_values(instead))
     }
-    readers = {
+    readers: dict[str, Callable[[], Any]] = {
         name: file_readers.get(map_field_markers(request_class).get(name, ""))
         or partial(_parse_form_field, form, name, hint, is_required=name not in optional)
         for name, hint in map_input_field_types(request_class).items()
@@ -415,6 +430,9 @@ def _parse_request_fields(
     }
     for name, is_person in _NAME_FIELDS.get(request_class, {}).items():
         readers[name] = partial(form.require_name_not_all_caps, name, is_person=is_person)
+    if erasable := _list_erasable_fields(request_class):
+        shown = form.get_text(ERASE_FIELD).split()
+        readers[ERASE_FIELD] = lambda: tuple(one for one in erasable if one in shown and form.is_emptied(one))
     return {**read_fields_collecting_errors(readers), **known}
 
 

@@ -194,6 +194,11 @@ class PageContext(PageFormatter):
     def get_visible_decision(self, decision_id: str) -> Decision:
         return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
+    def name_signer(self, decision: Decision) -> str:
+        """Return the name under which a decision was signed or, for a draft, would be signed now."""
+        is_draft = decision.stage is DecisionStage.IN_SIGNING
+        return self.container.database.cases.find_signer_name(decision) if is_draft else decision.signer_name
+
     def has_signer_left(self, decision: Decision) -> bool:
         """Return whether the decision is signed but not numbered, and its signer has left office by today."""
         if decision.stage is not DecisionStage.SIGNED:

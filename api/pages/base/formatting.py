@@ -32,6 +32,7 @@ from suyton.domain.calendar import HANOI, end_of_day, to_local_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.names import is_cluster_name
+from suyton.domain.nomination.dossier_versions import ADDED_FACT, REMOVED_FACT, parse_file_ids
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.summary import CaseSummary, PassWithUnprovenConditions, VoteResult
 from suyton.domain.person import Office, Person, parse_role_and_scope
@@ -441,6 +442,8 @@ class PageFormatter:
             "open_questions": lambda value: self.format_unclear_conditions(
                 PassWithUnprovenConditions(tuple(value.split(", ")), "", "")
             ),
+            ADDED_FACT: partial(self.get_label, "paper"),
+            REMOVED_FACT: lambda value: "; ".join(self.get_label("paper", kind) for kind, _ in parse_file_ids(value)),
             "changed_texts": make_list_formatter(partial(self.get_label, "changed_text")),
             UNMET_CONDITIONS_FACT: lambda value: " ".join(
                 format_findings(self.container.wording, self.language, value)

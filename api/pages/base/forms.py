@@ -168,6 +168,10 @@ class Form:
         value = self.fields.get(name, "")
         return _replace_unprintable_chars(value).strip() if isinstance(value, str) else ""
 
+    def is_emptied(self, name: str) -> bool:
+        """Return whether the form has this field, and it is blank."""
+        return name in self.fields and not has_visible_text(self.get_text(name))
+
     def require_text(self, name: str) -> str:
         if not has_visible_text(self.get_text(name)):
             raise FormError("missing", name)

@@ -28,6 +28,7 @@ from api.pages.base.forms import (
     AnyReceipt,
     ConfirmationNeeded,
     Form,
+    FormError,
     Review,
     check_not_all_caps,
     read_key_password_or_pin,
@@ -135,14 +136,16 @@ def _parse_corrections(
     details: dict[str, CorrectedDetails] = {}
     for one in apply_later_amendments(ctx.container.paper_sources, decision).standing:
         nomination_id = one.nomination_id
-        name = form.get_text(f"{NAME_FIELD_PREFIX}{nomination_id}")
-        if name and name != one.honoured_name:
-            names[nomination_id] = name
-        before = {"post": one.particulars.post, "unit": one.unit_name, "merit": one.merit}
+        before = {"name": one.honoured_name, "post": one.particulars.post, "unit": one.unit_name, "merit": one.merit}
+        emptied = [part for part, old in before.items() if old and form.is_emptied(f"{part}:{nomination_id}")]
+        if needed := [part for part in emptied if part != "post"]:
+            raise FormError("missing", f"{needed[0]}:{nomination_id}")
         typed = {field_name: form.get_text(f"{field_name}:{nomination_id}") for field_name in before}
         changed = {field_name: new for field_name, new in typed.items() if new and new != before[field_name]}
-        if changed:
-            details[nomination_id] = CorrectedDetails(**changed)
+        if name := changed.pop("name", ""):
+            names[nomination_id] = name
+        if changed or emptied:
+            details[nomination_id] = CorrectedDetails(**changed, erase=("post",) if emptied else ())
     return names, details
 
 
@@ -172,7 +175,8 @@ def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellat
             is_person = one.subject_kind in NON_UNIT_SUBJECT_KINDS
             check_not_all_caps(name, f"{NAME_FIELD_PREFIX}{one.nomination_id}", is_person=is_person)
             details = change.corrections.get(one.nomination_id, NO_CORRECTIONS)
-            new = "; ".join(filter(None, (name, details.post, details.unit, details.merit)))
+            post = details.post or (ctx.say("page.correction.no_post") if details.erase else "")
+            new = "; ".join(filter(None, (name, post, details.unit, details.merit)))
             rows.append((ctx.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
             for doubt in doubts.get(one.nomination_id, ()):
                 rows.append(

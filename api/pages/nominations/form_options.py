@@ -10,6 +10,7 @@ from api.pages.base.act_forms import (
     list_recent_reasons,
 )
 from api.pages.base.context import PageContext
+from api.pages.base.grouping import group_by
 from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
@@ -42,7 +43,8 @@ def build_act_form_options(
     ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
 ) -> FormOptionsByRequest:
     say, term, nomination = ctx.say, ctx.get_label, case.nomination
-    file_names = {paper.kind: paper.name for paper in case.dossier.current}
+    files = group_by(case.dossier.current, lambda paper: paper.kind)
+    file_names = {kind: ", ".join(one.name for one in papers) for kind, papers in files.items()}
     causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
     holds = [(one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}") for one in nomination.open_holds]
     due = nomination.recovery.money_left_vnd if nomination.recovery else None
@@ -65,7 +67,7 @@ def build_act_form_options(
                 "post": particulars.post,
                 "address": particulars.address,
             },
-            hidden=() if is_person else ("honorific", "post", "address"),
+            hidden=("remove", *(() if is_person else ("honorific", "post", "address"))),
             papers=[
                 FileField(kind, kind in requested_papers, "" if kind in requested_papers else file_names.get(kind, ""))
                 for kind in dict.fromkeys(

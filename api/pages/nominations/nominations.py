@@ -32,9 +32,10 @@ from api.web.templating import build_case_url, build_paper_download_url
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.spreadsheets.legacy_encodings import decode_guessed_legacy_font, decode_text_file
 from suyton.domain.authority import Role
-from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
+from suyton.domain.documents import MEDIA_TYPES, OTHER_KIND, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.dossier_versions import build_file_id
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
@@ -103,8 +104,10 @@ def _format_upload_label(case: NominationView, ctx: PageContext, paper: Document
     if alike == [paper] and not is_new:
         return name
     sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
-    pages = [one for one in sent.attachments if one.kind == paper.kind]
-    if len(pages) > 1:
+    pages = [one for one in sent.attachments if one.kind == paper.kind and (one in alike) == (paper in alike)]
+    if paper.kind == OTHER_KIND:
+        name, pages = f"{name}: {paper.name}", alike
+    elif len(pages) > 1:
         name = f"{name} {pages.index(paper) + 1}/{len(pages)}"
     if is_new:
         return ctx.say("page.nomination.new_paper", name=name)
@@ -176,7 +179,7 @@ def show_nomination_papers(nomination_id: str, ctx: SignedInAsOfDay, paper: str 
         return render_past_nomination(ctx, nomination_id)
     case = NominationView(ctx, nomination_id)
     if case.may_resubmit and not paper:
-        return _render_nomination_tab(ctx, case, "to_bring", done_here="resubmit")
+        return _render_nomination_tab(ctx, case, "to_bring", done_here="resubmit", build_file_id=build_file_id)
     papers = list(list_case_papers(case, ctx))
     chosen = next((one for one in papers if one.key == paper), papers[0])
     return _render_nomination_tab(ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look())

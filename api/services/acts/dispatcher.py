@@ -77,6 +77,7 @@ class Acts:
             partial(list_base_wages, rulebooks),
             database.unsigned_drafts.get_signing_options,
             database.final_checks.check_next_step,
+            database.cases.find_signer_name,
         )
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.opener, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)

@@ -33,6 +33,7 @@ from suyton.domain.decision.requests import (
 from suyton.domain.errors import DomainError, NobodyAnswers
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt as day_of_receipt
+from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS, ScanUse
 from suyton.domain.nomination.requests import (
@@ -41,6 +42,7 @@ from suyton.domain.nomination.requests import (
     Consult,
     DestroyDossier,
     RecordHigherDecision,
+    Resubmit,
     ReturnForSupplement,
     SetDayOfReceipt,
 )
@@ -79,8 +81,8 @@ class RequestEnricher:
             case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
                 reason = self.papers.wording.format_message("vi", "to_bring.reason", papers=", ".join(papers))
                 return replace(request, reason=reason)
-            case SetDayOfReceipt() as request if await self.sender.find_receipt_async(act) is None:
-                return await run_in_threadpool(self._add_rules_for_day_of_receipt, act, request)
+            case SetDayOfReceipt() | Resubmit() as request if await self.sender.find_receipt_async(act) is None:
+                return await run_in_threadpool(self._enrich_from_audit_log, act, request)
             case AnswerConsultation() | AnswerComplaint(upheld=True) as request:
                 return await run_in_threadpool(self._enrich_answer, act, request)
             case Consult() as request:
@@ -134,6 +136,16 @@ class RequestEnricher:
         # Read from the letter, since the first answer overwrites the nomination's own date.
         letter = self.database.case_queries.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
+
+    def _enrich_from_audit_log(self, act: SentAct, request: SetDayOfReceipt | Resubmit) -> Request[Any]:
+        if isinstance(request, SetDayOfReceipt):
+            return self._add_rules_for_day_of_receipt(act, request)
+        return self._add_current_files(act, request) if request.remove else request
+
+    def _add_current_files(self, act: SentAct, request: Resubmit) -> Resubmit:
+        case: Nomination = self.sender.load_case(act)
+        versions = sort_dossier_versions(case, self.database.case_queries.list_chain_entries(case.chain))
+        return replace(request, current_files=versions.sent_by_unit)
 
     def _add_rules_for_day_of_receipt(self, act: SentAct, request: SetDayOfReceipt) -> SetDayOfReceipt:
         """Add the case's original rules and arrival time to a request that sets its day of receipt.

@@ -9,6 +9,7 @@ import logging
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime
+from operator import attrgetter
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
@@ -62,6 +63,7 @@ class SigningActs:
         get_base_wages: Callable[[Decision], tuple[BaseWage, ...]],
         get_signing_methods: Callable[[Decision, datetime], AllowedSigningMethods],
         run_final_check: Callable[[Decision], None],
+        find_signer_name: Callable[[Decision], str] = attrgetter("signer_name"),
     ) -> None:
         self._sender = sender
         self._paperwork = paperwork
@@ -70,6 +72,7 @@ class SigningActs:
         self._wages_of = get_base_wages
         self._get_signing_methods = get_signing_methods
         self._run_final_check = run_final_check
+        self._find_signer_name = find_signer_name
         self._guesses = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.KeyResting(seconds=seconds)
         )
@@ -93,6 +96,9 @@ class SigningActs:
                     methods.check_paper_allowed if isinstance(request, IssueOnPaper) else methods.check_digital_allowed
                 )
                 check_method()
+                is_signed_file = isinstance(request, Sign) and request.document is not None
+                if is_signed_file and decision.signer_name != self._find_signer_name(decision):
+                    raise errors.DocumentNotPrepared(title=decision.title)
             if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in _STAGES_BEFORE_ISSUE:
                 self._run_final_check(decision)  # now, so that no signature or number is wasted
         except errors.DomainError:

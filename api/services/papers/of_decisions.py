@@ -216,7 +216,8 @@ def _render_draft_pdf(
 
 def fill_in_names_and_prizes(sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
     priced = with_calculated_prizes(sync_draft_with_amended_award(sources.case_queries, decision), rulebook, at)
-    return with_recipients(priced, sources.names_on(priced, at))
+    named = with_recipients(priced, sources.names_on(priced, at))
+    return replace(named, signer_name=sources.find_signer_name(decision))
 
 
 def sync_draft_with_amended_award(queries: CaseQueries, decision: Decision) -> Decision:

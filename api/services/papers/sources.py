@@ -1,9 +1,10 @@
 """The dependencies that rendering any paper needs, and the HTTP response for a file."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from enum import StrEnum
+from operator import attrgetter
 
 from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
 from suyton.adapters.documents.offices import IssuingOffices
@@ -98,6 +99,8 @@ class PaperSources:
     """Records downloaded drafts and gives each its print version."""
     readers: UserDataStore | None = None
     """Records who read a disciplinary measure."""
+    find_signer_name: Callable[[Decision], str] = field(default_factory=lambda: attrgetter("signer_name"))
+    """Returns the name that a draft's signer has now."""
 
     def record_draft_download(self, draft: Decision, *, shows_version: bool = False) -> int:
         """Record the download of a draft that may be printed and signed; return its version, or 0 for a past day."""

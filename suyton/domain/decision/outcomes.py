@@ -96,7 +96,7 @@ def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict
     candidates = (
         ("name", correction.corrected_name, printed.honoured_name),
         ("unit", correction.corrected.unit, printed.unit_name),
-        ("post", correction.corrected.post, printed.particulars.post),
+        ("post", correction.corrected.changes_post, printed.particulars.post),
     )
     return {part: value for part, is_corrected, value in candidates if is_corrected}
 

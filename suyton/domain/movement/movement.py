@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
 from functools import partial
+from typing import Literal
 
 from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
@@ -267,6 +268,8 @@ class JoinMovement(OnMovement):
     targets: Text
     headcount: int | None = field(default=None, metadata=HASHED_IF_SET)
     """How many of its people take part, for an allowance that is a share of them. Left out: unchanged."""
+    erase: tuple[Literal["headcount"], ...] = field(default=(), kw_only=True, metadata=HASHED_IF_SET)
+    """The fields to empty, unless they are given a new value."""
     endpoint = Endpoint("/registrations", "Join a movement")
     example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
@@ -281,7 +284,8 @@ class JoinMovement(OnMovement):
         after = replace(case, registrations={**case.registrations, **registered})
         facts = {"unit": self.unit_id, "aims": ", ".join(awards)}
         if self.headcount is None:
-            return Change(after, facts)
+            staying = {unit: n for unit, n in case.headcounts.items() if not (self.erase and unit == self.unit_id)}
+            return Change(replace(after, headcounts=staying), facts)
         headcounts = {**case.headcounts, self.unit_id: self.headcount}
         return Change(replace(after, headcounts=headcounts), facts | {"headcount": str(self.headcount)})
 

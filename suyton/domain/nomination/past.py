@@ -7,6 +7,7 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
+from suyton.domain.nomination.dossier_versions import list_removed_papers
 from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
@@ -95,6 +96,7 @@ def _list_submitted_papers(entries: Sequence[Entry]) -> tuple[DocumentReference,
     for entry in entries:
         if entry.tag in _PAPER_ADDING_TAGS:
             papers = merge_dossier_papers(() if entry.tag in PROPOSAL_TAGS else papers, entry.attachments)
+            papers = tuple(one for one in papers if (one.kind, one.sha256) not in list_removed_papers(entry))
     return papers
 
 

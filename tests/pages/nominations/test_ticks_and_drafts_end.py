@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
 from suyton.domain.errors import AchievementRewarded
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.requests import PassAppraisal, Resubmit, ReturnForSupplement, TakeBack, Withdraw
+from suyton.domain.nomination.requests import PassAppraisal, Refuse, Resubmit, ReturnForSupplement, TakeBack, Withdraw
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import Attestation
 from suyton.domain.rules.terms import Station
@@ -53,8 +53,8 @@ class Desk:
     def do(self, request, login, *values, **fields):
         self.registrar.done(self.case, request(self.registrar.actor(login), *values, **fields))
 
-    def undo(self):
-        self.do(TakeBack, OFFICE, before=self.registrar.database.cases.nomination_before(self.case))
+    def undo(self, login=OFFICE):
+        self.do(TakeBack, login, before=self.registrar.database.cases.nomination_before(self.case))
 
     def send_back(self):
         self.do(ReturnForSupplement, OFFICE, "Thiếu số liệu")
@@ -113,13 +113,14 @@ async def test_a_case_that_is_back_in_appraisal_has_its_conditions_to_tick_again
     assert (desk.confirmed, (await desk.list_boxes())[1]) == ([], boxes)
 
 
-async def test_the_ticks_count_again_when_the_return_is_undone(desk):
+@pytest.mark.parametrize(("act", "login"), [(ReturnForSupplement, OFFICE), (Refuse, OFFICE), (Withdraw, UNIT)])
+async def test_the_ticks_count_again_when_the_act_that_ended_their_pass_is_undone(desk, act, login):
     desk.declare()
     await desk.tick_all()
     ticked = desk.confirmed
-    desk.send_back()
+    desk.do(act, login, "Nhầm")
     assert desk.confirmed == []
-    desk.undo()
+    desk.undo(login)
     assert desk.confirmed == ticked
 
 

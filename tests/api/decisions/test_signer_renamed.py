@@ -1,0 +1,57 @@
+"""A decision prints the name that its signer has at signing."""
+
+import httpx
+import pytest
+
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.nominations.stages import advance_nomination, create_nomination_at
+from tests.fixtures.service import run_service
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.files import text_of
+from tests.pages.signing_in import open_as
+from tests.support.papers.paper_sources import rendered_papers
+from tests.support.papers.plain_papers import SECRET
+
+pytestmark = pytest.mark.slow
+
+SIGNER = "pho-chu-tich"
+
+
+@pytest.fixture(scope="module")
+async def client(tmp_path_factory):
+    async with (
+        running_dev_server() as temporal,
+        run_service(temporal.client, tmp_path_factory.mktemp("renamed"), papers=rendered_papers()) as service,
+        httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
+    ):
+        yield client
+
+
+async def rename_signer(client, name):
+    await (await sign_in_client(client, "quan-tri")).do(f"/people/{SIGNER}/name", {"name": name})
+
+
+async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print_and_the_issued_decision(client):
+    case, name = await create_nomination_at(client, "in_signing"), "Vi Thị Hoài Ân"
+    path, office = f"/decisions/{case['decision_id']}", await sign_in_client(client, "so-noi-vu")
+    await rename_signer(client, name)
+    for paper in ("draft", "printed_draft"):
+        assert name in text_of((await office.ask(f"{path}/drawn/{paper}")).content)
+    assert name in (await open_as(client, "so-noi-vu", f"{path}/history")).words
+    client.cookies.clear()
+    await advance_nomination(client, case["id"], "awarded")
+    assert (await office.read(path))["signer_name"] == name
+    assert name in text_of((await office.ask(f"{path}/drawn/certificate")).content)
+    assert name in (await office.ask(f"/nominations/{case['id']}/summary")).text
+
+
+async def test_a_file_that_was_prepared_under_the_former_name_must_be_prepared_again(client):
+    case, signer = await create_nomination_at(client, "in_signing"), await sign_in_client(client, SIGNER)
+    path = f"/decisions/{case['decision_id']}"
+    await signer.do(f"{path}/preparation", {})
+    await rename_signer(client, "Vi Hoài An")
+    office = await sign_in_client(client, "so-noi-vu")
+    handed_in = await office.act(f"{path}/signed-file", {"document": await office.hand_in("signed_paper")})
+    assert read_problem(handed_in)[1] == "document_not_prepared"
+    await signer.do(f"{path}/signature", {"secret": SECRET})
+    assert (await office.read(path))["signer_name"] == "Vi Hoài An"
