@@ -9,13 +9,16 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import build_ballot_candidate, build_recipients
 from suyton.domain.nomination import requests
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.nomination import carry_over_from_withdrawn_case
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act
+from suyton.domain.round.bloc_round import has_gone_on_without
+from suyton.domain.round.outcomes import build_called_off_act
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import Limit, Station
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from tests.domain import cases
@@ -176,3 +179,33 @@ def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
     contested, undo = do(refused, requests.Complain(UNIT, "Nhầm")), requests.TakeBack(UNIT, before=refused)
     notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(undo, do(contested, undo))
     assert [(one.code, one.role) for one in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
+
+
+def test_an_undone_convening_names_the_earlier_sitting_again():
+    waiting = replace(appraise(Station.COUNCIL), sitting_id="whose-vote-was-superseded")
+    listed, sitting = put_on_agenda(waiting)
+    back = receive(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]))
+    assert back.sitting_id == waiting.sitting_id
+
+
+def test_a_fresh_ballot_is_still_awaited_if_it_is_called_off_after_a_later_complaint_was_rejected():
+    round_ = cases.build_round()
+    answered = (Complaint("Sai", NOW, upheld=upheld, answered_at=NOW) for upheld in (True, False))
+    on_ballot = build_nomination(Stage.IN_BALLOT).with_complaints(answered)
+    back = receive(on_ballot, [(on_ballot.id, build_called_off_act(round_))])
+    assert back.stage is Stage.AWAITING_FRESH_BALLOT
+
+
+def test_an_unanswered_complaint_outlasts_a_withdrawal():
+    withdrawn = replace(DRAFT, stage=Stage.WITHDRAWN, complaint=Complaint("Sai", NOW, about=Stage.NOT_RECOMMENDED))
+    again = do(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    assert again.open_complaint == withdrawn.complaint
+
+
+def test_the_blocs_report_makes_only_the_withdrawal_final_and_not_a_later_answer_to_a_complaint():
+    reported = replace(cases.build_round(RoundStage.REPORTED), stage_since=WEEK_LATER)
+    contested = replace(build_nomination(Stage.AWAITING_FRESH_BALLOT), complaint=Complaint("Sai", NOW))
+    withdrawn = do(replace(contested, award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
+    answered = do(withdrawn, requests.AnswerComplaint(OFFICE, False, "Đã rút"), at=MONTH_LATER)
+    assert has_gone_on_without(reported, withdrawn)
+    assert not has_gone_on_without(reported, answered)
