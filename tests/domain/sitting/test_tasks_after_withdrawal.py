@@ -1,0 +1,75 @@
+"""A sitting shows only tasks that can be done, also after its agenda has changed."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.ballot.paper_count import PaperVotes
+from suyton.domain.sitting import requests
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.sitting import list_open_tasks, record_withdrawal
+from tests.domain.cases import MERIT, NOW, apply_request, award_rule, build_act, build_document, build_rulebook
+from tests.domain.sitting_cases import CONVENED, SECRETARY, members
+from tests.domain.tied_cases import SLATE, A, B, C, D, first, rule_of
+
+TWO_PLACES = rule_of(times=1)
+RULES = build_rulebook(award_rule(MERIT, council=TWO_PLACES))
+CHAIRED = replace(CONVENED, agenda=SLATE, seats=(replace(CONVENED.seats[0], post="chair"), *CONVENED.seats[1:]))
+
+
+def build_tied_sitting(votes):
+    return replace(CHAIRED, stage=SittingStage.TIED, tally=first(TWO_PLACES, votes), meets_at=NOW, closes_at=NOW)
+
+
+def withdraw(sitting, *nomination_ids):
+    for one in nomination_ids:
+        act = build_act(SYSTEM_ACTOR, "Withdrawn")
+        sitting = record_withdrawal(sitting, one, act, is_counting=False, rulebook=RULES).state
+    return sitting
+
+
+def enter_paper_count(sitting, *nomination_ids):
+    votes = tuple(PaperVotes(one, yes=15) for one in nomination_ids)
+    request = requests.EnterPaperCount(SECRETARY, NOW, 15, votes, members(15), minutes=build_document("minutes"))
+    return apply_request(sitting, request, RULES).state
+
+
+def list_awaited_acts(sitting):
+    return [task.act for task in list_open_tasks(sitting)]
+
+
+@pytest.mark.parametrize(
+    ("votes", "withdrawn", "act"),
+    [
+        ((9, 7, 7, 4), B, "break_tie"),
+        ((9, 7, 7, 4), A, "break_tie"),
+        ((7, 7, 7, 4), C, "break_tie"),
+        ((9, 7, 7, 4), D, "hold_second_ballot"),
+        ((9, 7, 7, 7), D, "hold_second_ballot"),
+    ],
+    ids=["one of two tied", "the winner", "one of three for two places", "a loser", "one of three for one place"],
+)
+def test_the_chair_is_asked_for_a_second_ballot_only_while_more_are_tied_than_fit(votes, withdrawn, act):
+    assert list_awaited_acts(withdraw(build_tied_sitting(votes), withdrawn)) == [act]
+
+
+def test_a_sitting_whose_last_item_was_withdrawn_is_to_be_cancelled():
+    assert list_awaited_acts(withdraw(CHAIRED, A, B, C)) == ["record_presence"]
+    assert list_awaited_acts(withdraw(CHAIRED, A, B, C, D)) == ["cancel"]
+
+
+def test_a_paper_count_is_to_be_refused_once_all_its_candidates_have_withdrawn():
+    entered = enter_paper_count(CHAIRED, A, B, C, D)
+    assert list_awaited_acts(withdraw(entered, A)) == ["confirm_paper_count"]
+    assert list_awaited_acts(withdraw(entered, A, B, C, D)) == ["refuse_paper_count"]
+
+
+def test_a_paper_count_is_to_be_refused_once_the_agenda_has_an_item_that_it_lacks():
+    entered = enter_paper_count(replace(CHAIRED, agenda=SLATE[:1]), A)
+    assert list_awaited_acts(replace(entered, agenda=SLATE)) == ["refuse_paper_count"]
+
+
+def test_the_paper_count_of_a_second_ballot_is_to_be_refused_once_a_withdrawal_has_ended_the_tie():
+    entered = enter_paper_count(build_tied_sitting((9, 7, 7, 4)), B, C)
+    assert list_awaited_acts(withdraw(entered, B)) == ["refuse_paper_count"]
