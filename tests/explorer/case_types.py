@@ -1,0 +1,42 @@
+"""The table, the tasks and the signals of each of the four types of case."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from suyton.domain.decision import decision
+from suyton.domain.decision import outcomes as decision_outcomes
+from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
+from suyton.domain.nomination import tasks as nomination_tasks
+from suyton.domain.nomination.procedure import PROCEDURE as NOMINATIONS
+from suyton.domain.procedure import Procedure
+from suyton.domain.round import bloc_round
+from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.round.procedure import PROCEDURE as ROUNDS
+from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting import sitting
+from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
+
+
+@dataclass(frozen=True)
+class CaseType:
+    procedure: Procedure
+    list_open_tasks: Callable
+    derive_signals: Callable | None = None
+
+
+CASE_TYPES = {
+    "nomination": CaseType(NOMINATIONS, nomination_tasks.list_open_tasks),
+    "round": CaseType(ROUNDS, bloc_round.list_open_tasks, round_outcomes.derive_signals),
+    "sitting": CaseType(SITTINGS, sitting.list_open_tasks, sitting_outcomes.derive_signals),
+    "decision": CaseType(DECISIONS, decision.list_open_tasks, decision_outcomes.derive_signals),
+}
+ROWS = {(noun, row.tag): row for noun, one in CASE_TYPES.items() for row in one.procedure.transitions}
+"""Every row of the four tables, by type of case and audit tag."""
+
+
+def get_noun(chain):
+    return chain.partition(":")[0]
+
+
+def list_open_tasks(case):
+    return CASE_TYPES[get_noun(case.chain)].list_open_tasks(case)

@@ -1,0 +1,283 @@
+"""What must hold in every scenario.
+
+A check takes the graph, and yields a sentence and the state or edge for each violation. Violations with the same
+sentence count as one, so a sentence names no more than is needed to tell two faults apart.
+"""
+
+from suyton.domain import signals
+from suyton.domain.authority import Role
+from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.limits import has_lost_deadline
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
+from suyton.domain.rules.terms import Station
+from suyton.domain.task import identify_task
+from tests.explorer.case_types import CASE_TYPES, get_noun, list_open_tasks
+from tests.explorer.moves import list_moves_on
+from tests.explorer.state_key import list_votes_won
+from tests.explorer.world import MAIN
+
+CHECKS = []
+
+
+def check(function):
+    CHECKS.append(function)
+    return function
+
+
+def describe(case):
+    is_at_fault = getattr(case, "is_held", False) and not case.open_holds
+    return f"a {get_noun(case.chain)} at {case.stage}" + (" with a fault found" if is_at_fault else "")
+
+
+def list_records(graph):
+    """Yield each recorded act with its edge. An undo that restores a stored state has a check of its own."""
+    for edge in graph.edges:
+        for record in edge.after.records:
+            if record.row.act not in STATE_RESTORING_ACTS:
+                yield edge, record
+
+
+# --- tasks ---------------------------------------------------------------------------------------
+
+
+@check
+def an_open_case_gives_somebody_a_task(graph):
+    for state in graph.states:
+        for case in state.cases:
+            if not case.is_closed and case.stage != "new" and not _is_somebody_awaited(state.world, case):
+                yield f"nobody has a task for {describe(case)}", state
+
+
+def _is_somebody_awaited(world, case):
+    if case.stage in {"balloting", "voting"} or list_open_tasks(case):  # the voters' tasks come from the ballot box
+        return True
+    awaited = get_noun(case.chain) == "nomination" and world.cases.get(signals.find_awaited_chain(case))
+    return bool(awaited) and _is_somebody_awaited(world, awaited)
+
+
+@check
+def every_task_can_be_done(graph):
+    """A task may need other acts first, but no undo, and nothing from the unit that is not the unit's task."""
+    for task in {task for state in graph.states for task in state.awaited_acts}:
+        noun, act = task
+        if act not in graph.scenario.acts and not any(task in edge.recorded_acts for edge in graph.edges):
+            continue  # the scenario does not try it
+        doable = _find_states_where_doable(graph, task)
+        for state in graph.states:
+            if task in state.awaited_acts and state not in doable:
+                yield f"the {noun}'s task {act} cannot be done", state
+
+
+def _find_states_where_doable(graph, task):
+    def prepares(edge):
+        awaited = edge.source.awaited_acts
+        can_be_expected = edge.move.role is not Role.UNIT_OFFICER or awaited & edge.recorded_acts
+        return task in awaited and can_be_expected and edge.move.act not in UNDO_ACTS
+
+    return graph.find_states_leading_to({edge.source for edge in graph.edges if task in edge.recorded_acts}, prepares)
+
+
+@check
+def a_task_goes_to_a_role_that_may_do_it(graph):
+    for state in graph.states:
+        for task in state.tasks:
+            noun = get_noun(task.subject)
+            rows = [row for row in CASE_TYPES[noun].procedure.transitions if row.act == task.act]
+            if not any(task.role in row.roles or Role.PROCESS in row.roles for row in rows):
+                yield f"the {noun}'s task {task.act} goes to the {task.role}, who may not do it", state
+
+
+# --- deadlines -----------------------------------------------------------------------------------
+
+
+@check
+def every_way_into_a_stage_sets_its_deadline(graph):
+    records = [(edge, record) for edge, record in list_records(graph) if hasattr(record.after, "due_at")]
+    timed = {(record.noun, record.after.stage) for _, record in records if _has_clock(record.after)}
+    for edge, record in records:
+        must_have_clock = (
+            record.changes_stage or _has_clock(record.before) or record.row.act is NominationAct.START_CLOCK
+        )
+        if must_have_clock and (record.noun, record.after.stage) in timed and not _has_clock(record.after):
+            yield f"a {record.noun} at {record.after.stage} has no deadline after {edge.move.act}", edge
+
+
+def _has_clock(case):
+    return case.due_at is not None or getattr(case, "clock_left", None) is not None
+
+
+@check
+def the_clock_is_paused_only_and_always_by_a_hold(graph):
+    for edge in graph.edges:
+        case = edge.after.main
+        if case.due_at and (case.is_held or case.is_closed):
+            yield f"the deadline of {describe(case)} runs although it is held or closed", edge
+        if case.clock_left is not None and not case.is_held:
+            yield f"the clock of {describe(case)} is paused without a hold", edge
+
+
+@check
+def a_new_stage_brings_no_overdue_task(graph):
+    for edge, record in list_records(graph):
+        if record.after.chain == MAIN and record.changes_stage and edge.move.act not in UNDO_ACTS:
+            earlier = set(map(identify_task, edge.source.tasks))
+            for task in list_open_tasks(record.after):
+                if task.until and task.until < edge.before.now and identify_task(task) not in earlier:
+                    yield f"the task {task.act} is overdue as soon as {edge.move.act} brings it", edge
+
+
+# --- ends and votes ------------------------------------------------------------------------------
+
+
+@check
+def every_open_case_can_end_without_its_unit(graph):
+    def may_take(edge):
+        return edge.move.role is not Role.UNIT_OFFICER and edge.move.act not in STATE_RESTORING_ACTS
+
+    for noun in CASE_TYPES:
+        open_cases = {state: _find_open_case(state, noun) for state in graph.states}
+        ends = [state for state, case in open_cases.items() if case is None]
+        can_end = graph.find_states_leading_to([*ends, *graph.stops], may_take)
+        for state, case in open_cases.items():
+            if state not in can_end:
+                yield f"{describe(case)} cannot end if the unit stays silent", state
+
+
+def _find_open_case(state, noun):
+    cases = (case for case in state.cases if get_noun(case.chain) == noun)
+    return next((case for case in cases if not case.is_closed and case.stage != "new"), None)
+
+
+_AFTER_COUNCIL = {
+    *(NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION, NominationStage.IN_SIGNING),
+    *(NominationStage.AWARDED, NominationStage.FORWARDED),
+}
+_AFTER_BLOC = {NominationStage.IN_APPRAISAL, NominationStage.AWAITING_COUNCIL, *_AFTER_COUNCIL}
+_STAGES_AFTER = {Station.BLOC: _AFTER_BLOC, Station.COUNCIL: _AFTER_COUNCIL, Station.STANDING_COMMITTEE: _AFTER_COUNCIL}
+
+
+@check
+def no_way_leads_around_a_vote(graph):
+    for edge in graph.edges:
+        case = edge.after.main
+        for body in case.route:
+            if case.stage in _STAGES_AFTER.get(body, ()) and body not in list_votes_won(edge.after, case):
+                yield f"a nomination gets past the {body} without its vote", edge
+
+
+@check
+def no_message_is_lost_to_a_used_key(graph):
+    for edge in graph.edges:
+        for message in edge.after.lost_messages:
+            yield f"the message {message.act} is ignored, because its key was used before", edge
+
+
+# --- what stays open -----------------------------------------------------------------------------
+
+_ACTS_THAT_SETTLE = {
+    "a hold": NominationAct.CLOSE_HOLD,
+    "a consultation": NominationAct.ANSWER_CONSULTATION,
+    "an objection": NominationAct.ANSWER_OBJECTION,
+    "a complaint": NominationAct.ANSWER_COMPLAINT,
+}
+
+
+def _map_matters(case):
+    """Map each hold, consultation, objection and complaint of a nomination to whether it is open."""
+    objections = case.publication.objections if case.publication else ()
+    return {
+        **{("a hold", one.id): one.closed_at is None for one in case.holds},
+        **{("a consultation", one.id): one.is_open for one in case.consultations},
+        **{("an objection", one.id): one.answered_at is None for one in objections},
+        **{("a complaint", one.at): one.is_open for one in case.complaints},
+    }
+
+
+@check
+def what_stays_open_on_a_closed_case_has_a_task(graph):
+    for state in graph.states:
+        if (case := state.world.main).is_closed:
+            for (matter, _), is_open in _map_matters(case).items():
+                if is_open and ("nomination", _ACTS_THAT_SETTLE[matter]) not in state.awaited_acts:
+                    yield f"{matter} stays open on a closed nomination without a task", state
+
+
+@check
+def a_task_on_a_closed_case_has_a_timer(graph):
+    for state in graph.states:
+        for task in state.tasks:
+            case = state.world.cases[task.subject]
+            has_workflow = case.chain == MAIN and not case.is_settled  # the other workflows end with their case
+            if case.is_closed and not (has_workflow and task.until):
+                yield f"the task {task.act} of a closed {get_noun(case.chain)} has no timer", state
+
+
+@check
+def nothing_open_is_erased(graph):
+    for edge in graph.edges:
+        if edge.move.act not in {NominationAct.TAKE_BACK, NominationAct.DESTROY}:
+            kept = _map_matters(edge.after.main)
+            for key, is_open in _map_matters(edge.before.main).items():
+                if is_open and key not in kept:
+                    yield f"{key[0]} is erased unanswered by {edge.move.act}", edge
+
+
+# --- going back ----------------------------------------------------------------------------------
+
+_BOOKKEEPING = {
+    *("revision", "stage_since", "last_act"),
+    *("ballots_held", "times_postponed", "items_opened", "numbered", "returned"),  # no id or number is used twice
+}
+_HISTORY = {"holds", "consultations", "complaint", "earlier_complaints", "annulled_entries"}
+_CHECKED_ELSEWHERE = {"outcome", "reason", "due_at", "due_because", "clock_left"}
+
+
+@check
+def a_warning_ends_with_its_stage(graph):
+    for edge, record in list_records(graph):
+        if record.noun == "nomination" and record.changes_stage and edge.move.act not in UNDO_ACTS:
+            before, after = record.before, record.after
+            is_set_by_act = after.reason and after.reason == record.entry.reason
+            if not is_set_by_act and (after.reason or (after.outcome and after.outcome == before.outcome)):
+                yield f"an earlier outcome or reason is shown after {record.row.act}", edge
+
+
+@check
+def a_second_visit_to_a_stage_begins_like_the_first(graph):
+    """A field that was empty on the first visit is empty again, unless the act that leads back sets it."""
+    for edge, record in list_records(graph):
+        if record.noun in {"nomination", "decision"} and record.changes_stage and not record.after.is_closed:
+            visits = (one.after for one in edge.after.history.get(record.after.chain, ()))
+            first = next((one for one in visits if one.stage is record.after.stage), record.after)
+            for name, value in vars(record.after).items():
+                is_left_over = value and not getattr(first, name) and value == getattr(record.before, name)
+                if is_left_over and name not in _BOOKKEEPING | _HISTORY | _CHECKED_ELSEWHERE:
+                    yield f"the {record.noun}'s {name} is left over from an earlier visit", edge
+
+
+@check
+def required_opinions_are_asked_again(graph):
+    for edge, record in list_records(graph):
+        if record.changes_stage and (case := record.after).stage is NominationStage.AWAITING_OPINIONS:
+            has_opinion = any(one.is_required and one.answer is AgencyAnswer.POSITIVE for one in case.consultations)
+            if has_opinion or (case.publication and case.publication.until):
+                yield "an opinion or a publication of an earlier visit still counts", edge
+
+
+@check
+def an_undo_restores_what_its_act_changed(graph):
+    for edge in graph.edges:
+        act, case = edge.move.act, edge.after.cases.get(edge.move.case.chain)
+        if not (case and (getattr(case, "last_act", None) or act == "draft")) or edge.move.is_by_rival:
+            continue
+        if has_lost_deadline(edge.before.main, edge.before.rulebook):
+            continue  # only an earlier release stored such a state, and no undo should bring it back
+        undo = next(move for move in list_moves_on(edge.after, case) if move.act in UNDO_ACTS)
+        if (undone := edge.after.play(undo)) is None:
+            yield f"{act} cannot be undone at once", edge
+            continue
+        for chain, before in edge.before.cases.items():
+            for name, value in vars(undone.cases[chain]).items():
+                if value != getattr(before, name) and name not in _BOOKKEEPING:
+                    yield f"undoing {act} does not restore the {get_noun(chain)}'s {name}", edge

@@ -1,0 +1,40 @@
+"""The refusals that need a second case, and that the repository or an activity therefore makes."""
+
+from suyton.domain import errors
+from suyton.domain.decision import annulment, citing
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.round import bloc_round
+
+
+def check_record(world, record):
+    """Raise a DomainError if the product would refuse to store this act."""
+    if record.noun == "nomination":
+        _check_nomination_record(world, record)
+    elif record.noun == "decision":
+        _check_decision_record(world, record)
+
+
+def _check_nomination_record(world, record):
+    case = record.after
+    round_ = world.cases.get(f"round:{case.round_id}")
+    if record.row.act is NominationAct.PROPOSE and round_:
+        bloc_round.check_may_propose(round_, case.unit_id)
+    if record.row.act is NominationAct.TAKE_BACK:
+        has_missed_report = case.stage is NominationStage.ACCLAIMED and round_.is_closed
+        if has_missed_report or (round_ and bloc_round.has_gone_on_without(round_, record.before)):
+            raise errors.ActedOnSince()
+        if case.is_closed and not record.before.decision_id:
+            citing.check_undo_keeps_current_number(case, world.list_cases("decision"))
+
+
+def _check_decision_record(world, record):
+    decision = record.before
+    nominations = [world.cases[f"nomination:{one.nomination_id}"] for one in decision.standing]
+    grant_id = decision.refers_to or decision.id
+    changes = [one for one in world.list_cases("decision") if one.refers_to == grant_id and one.id != decision.id]
+    if record.row.act in {DecisionAct.REQUEST_ANNULMENT, DecisionAct.ANNUL_ENTRY}:
+        annulment.check_entry_annullable(decision, nominations, changes)
+    advances = record.changes_stage and record.after.stage in SIGNED_STAGES
+    if decision.refers_to and (advances or record.row.act is DecisionAct.DRAFT):
+        citing.check_awards_changeable(decision, changes, nominations)

@@ -1,0 +1,101 @@
+"""The moves on a decision."""
+
+from dataclasses import replace
+from functools import partial
+
+from suyton.domain.authority import Role
+from suyton.domain.decision import issue, requests
+from suyton.domain.decision.decision import (
+    DecisionKind,
+    build_change_recipients,
+    build_recipients,
+    choose_grant_or_forward,
+)
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.procedure import NominationStage
+from tests.domain import cases
+from tests.explorer.moves.base import CHAIRMAN, CLERK, OFFICE, PAPER, SIGNER, by_user, by_workflow
+
+ASSIGNMENT = cases.assignment(until=None)
+BLANK = replace(cases.decision(), award_id=cases.MERIT)
+
+
+def list_drafts(world):
+    """Yield the moves that draft a decision, unless one is open."""
+    if not all(one.is_closed for one in world.list_cases("decision")):
+        return
+    main, nominations = world.main, world.list_cases("nomination")
+    waiting = tuple(one for one in nominations if one.stage is NominationStage.AWAITING_DECISION and not one.is_held)
+    if main in waiting:
+        kind, recipients = choose_grant_or_forward(waiting), build_recipients(waiting)
+        draft = replace(BLANK, id=str(world.now.date()), kind=kind, recipients=recipients)
+        yield by_user(draft, requests.Draft(OFFICE, named=requests.NamedCases(waiting)), "decision")
+    if main.stage is NominationStage.AWARDED and (grant := world.cases.get(f"decision:{main.decision_id}")):
+        request = requests.Draft(OFFICE, named=requests.NamedCases((main,), grant))
+        yield by_user(_build_change(world, grant, DecisionKind.CORRECT), request, "correction")
+        yield by_user(_build_change(world, grant, DecisionKind.CANCEL), request, "cancellation")
+
+
+def _build_change(world, grant, kind):
+    names = {world.main.id: f"Name of {world.now.date()}"} if kind is DecisionKind.CORRECT else {}
+    return replace(
+        BLANK,
+        id=str(world.now.date()),
+        kind=kind,
+        recipients=build_change_recipients(grant, [world.main], names),
+        refers_to=grant.id,
+        explanation=world.reason,
+        ground=CancellationGround.LATER_FINDING,
+    )
+
+
+def list_moves(world, case):
+    if case.stage is DecisionStage.ISSUED:
+        yield from _list_moves_after_issue(world, case)
+    else:
+        yield from _list_draft_moves(world, case)
+        yield from _list_signing_moves(world, case)
+
+
+def _get_signer(case):
+    return CHAIRMAN if case.signer_role is Role.CHAIRMAN else SIGNER
+
+
+def _list_draft_moves(world, case):
+    reason, signer = world.reason, _get_signer(case)
+    yield by_user(case, requests.TakeBackDraft(OFFICE))
+    yield by_user(case, requests.SendBack(signer, reason))
+    yield by_user(case, requests.StrikeRecipient(signer, world.main.id, reason))
+    yield by_user(case, requests.WordMerit(OFFICE, "Another citation"))
+    yield by_user(case, requests.Reassign(OFFICE, CHAIRMAN.account_id, reason, CHAIRMAN.name, Role.CHAIRMAN))
+
+
+def _list_signing_moves(world, case):
+    signer = _get_signer(case)
+    draft = issue.with_signing_capacity(case, ASSIGNMENT, cases.build_act(signer, at=world.now))
+    yield by_user(case, requests.Prepare(signer, requests.DrawnPaper(draft, case.recipients, PAPER)))
+    yield by_user(case, requests.Sign(signer, PAPER, ASSIGNMENT, is_looked_up=True))
+    yield by_user(case, requests.HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True))
+    yield by_user(case, requests.Number(CLERK, 1))
+    yield by_user(case, requests.Renumber(CLERK, 2, world.reason))
+    yield by_user(case, requests.ReleaseNumber(CLERK, world.reason))
+    fill = partial(issue.record_numbered_paper, case, PAPER, world.build_system_act())
+    yield by_workflow(case, DecisionAct.FILL, fill)
+    yield by_user(case, requests.Issue(CLERK, PAPER))
+    yield by_user(case, requests.IssueOnPaper(CLERK, 1, world.now.date(), scan=PAPER, assignment=ASSIGNMENT))
+
+
+def _list_moves_after_issue(world, case):
+    reason, signer = world.reason, _get_signer(case)
+    yield by_user(case, requests.PublishDecision(CLERK))
+    yield by_user(case, requests.UnpublishDecision(CLERK, reason))
+    yield by_user(case, requests.RequestAnnulment(CLERK, reason), case.kind)
+    yield by_user(case, requests.DeclineAnnulment(signer, reason), case.kind)
+    yield by_user(case, requests.AnnulEntry(signer, reason), case.kind)
+    if not case.numbers_before and not case.refers_to:
+        request = requests.CorrectEntry(CLERK, 2, case.dated_on, assignment=ASSIGNMENT, reason=reason)
+        yield by_user(case, request, "number")
+        # A corrected day can bring another base wage. The scenarios have no wages, so the prize is changed here.
+        recipients = tuple(replace(one, prize_vnd=1_000) for one in case.recipients)
+        yield by_user(replace(case, recipients=recipients), request, "prize")

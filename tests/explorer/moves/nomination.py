@@ -1,0 +1,118 @@
+"""The moves on a nomination."""
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+
+from suyton.domain.nomination import list_acts, requests
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.limits import has_lost_deadline
+from suyton.domain.nomination.nomination import carry_over_from_withdrawn_case
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.stage_changes import record_new_period
+from tests.domain import cases
+from tests.explorer.moves.base import (
+    AGENCY,
+    CHAIRMAN,
+    CLERK,
+    LEADER,
+    OFFICE,
+    PAPER,
+    build_unit_officer,
+    by_user,
+    by_workflow,
+)
+
+DOSSIER = tuple(map(cases.build_document, ("submission_letter", "achievement_report")))
+
+
+def list_moves(world, case):
+    unit = build_unit_officer(case.unit_id)
+    if case.stage is NominationStage.NEW:
+        yield by_user(case, requests.Propose(unit, dossier=DOSSIER))
+        return
+    if case.last_act:
+        author = cases.build_actor(case.last_act.role, case.last_act.scope_id)
+        yield by_user(case, requests.TakeBack(author, before=world.get_state_before_last_act(case)))
+    if not case.is_closed:
+        yield from _list_route_moves(world, case, unit)
+        yield from _list_hold_moves(world, case)
+        yield from _list_consultation_moves(world, case)
+        yield from _list_objection_moves(world, case)
+    yield from _list_moves_on_result(world, case, unit)
+
+
+def _list_route_moves(world, case, unit):
+    reason, today = world.reason, world.now.date()
+    returner = LEADER if case.stage is NominationStage.IN_BLOC else OFFICE
+    yield by_user(case, requests.PassAppraisal(OFFICE))
+    yield by_user(case, requests.ConcludeOpinions(OFFICE))
+    yield by_user(case, requests.RecordUnitDecision(unit, "1", today))
+    yield by_user(case, requests.ReturnForSupplement(returner, reason, ("achievement_report",)))
+    yield by_user(case, requests.Withdraw(unit, reason))
+    for ground in (RefusalGround.STANDARDS, RefusalGround.DOSSIER):
+        yield by_user(case, requests.Refuse(OFFICE, reason, ground), ground)
+    yield by_user(case, requests.WaiveLateness(CHAIRMAN, reason))
+    yield by_user(case, requests.SetDayOfReceipt(OFFICE, date(case.year, 6, 1), reason))
+    yield by_user(case, requests.JustifyExcess(OFFICE, reason))
+    if case.stage is NominationStage.AWAITING_UNIT_DECISION:
+        yield by_user(case, requests.JustifyExcess(unit, reason), "by the unit")
+    if has_lost_deadline(case, world.rulebook):
+        start_clock = partial(record_new_period, case, world.build_system_act(), world.rulebook)
+        yield by_workflow(case, NominationAct.START_CLOCK, start_clock)
+
+
+def _list_hold_moves(world, case):
+    if not case.is_held:
+        yield by_user(case, requests.OpenHold(OFFICE, HoldCause.PRESS, world.reason))
+    for hold in case.open_holds[:1]:
+        for conclusion in HoldConclusion:
+            yield by_user(case, requests.CloseHold(OFFICE, hold.id, conclusion, world.reason), conclusion)
+
+
+def _list_consultation_moves(world, case):
+    reason = world.reason
+    if not case.open_consultations:
+        yield by_user(case, requests.Consult(OFFICE, cases.AGENCY, reason, "Police"))
+    for asked in case.open_consultations:
+        author, variant = (OFFICE, "on paper") if asked.is_on_paper else (AGENCY, "online")
+        yield by_user(case, requests.AnswerConsultation(author, asked.id, True, reason, PAPER), f"yes {variant}")
+        if not case.is_held:  # an objection opens a hold
+            yield by_user(case, requests.AnswerConsultation(author, asked.id, False, reason, PAPER), f"no {variant}")
+        yield by_user(case, requests.CloseConsultation(OFFICE, asked.id, reason))
+    if due := case.next_due_consultation:
+        note_silence = partial(list_acts.record_agency_silence, case, due.id, world.rulebook, world.build_system_act())
+        yield by_workflow(case, NominationAct.NOTE_SILENCE, note_silence)
+
+
+def _list_objection_moves(world, case):
+    if not case.publication:
+        return
+    yield by_user(case, requests.InviteObjections(OFFICE))
+    if objections := case.publication.open_objections:
+        yield by_user(case, requests.AnswerObjection(OFFICE, objections[0].id, world.reason))
+    else:
+        yield by_user(case, requests.RecordObjection(OFFICE, world.reason))
+
+
+def _list_moves_on_result(world, case, unit):
+    reason, today = world.reason, world.now.date()
+    yield by_user(case, requests.Resubmit(unit, remark=reason))
+    yield by_user(case, requests.Complain(unit, reason))
+    yield by_user(case, requests.KeepDossier(CLERK, today, reason))
+    yield by_user(case, requests.DestroyDossier(CLERK, reason, keep_until=date(case.year, 1, 1)))
+    if case.stage is NominationStage.WITHDRAWN:
+        blank = replace(world.history[case.chain][0].before, stage_since=world.now)
+        yield by_user(carry_over_from_withdrawn_case(blank, case), requests.Propose(unit, dossier=DOSSIER))
+    if case.paper_vote:
+        yield by_user(case, requests.AnnulPaperVote(OFFICE, reason))
+    if complaint := case.open_complaint:
+        answerer = cases.build_actor(complaint.answerer)
+        yield by_user(case, requests.AnswerComplaint(answerer, True, reason), "upheld")
+        yield by_user(case, requests.AnswerComplaint(answerer, False, reason), "rejected")
+    if case.is_decided_above:
+        yield by_user(case, requests.RecordHigherDecision(OFFICE, True, "2", today, PAPER, reason), "granted")
+        yield by_user(case, requests.RecordHigherDecision(OFFICE, False, "2", today, PAPER, reason), "refused")
+    if recovery := case.recovery:
+        yield by_user(case, requests.RecordRecovery(OFFICE, True, recovery.money_left_vnd, reason), "whole")
+        yield by_user(case, requests.RecordRecovery(OFFICE, False, recovery.money_left_vnd, reason), "part")

@@ -1,0 +1,106 @@
+"""The moves on a bloc's round."""
+
+from decimal import Decimal
+from functools import partial
+
+from suyton.domain.ballot import paper_count, ties
+from suyton.domain.round import ballot, count, paper_vote, requests, sheets
+from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION, RoundAct, RoundStage
+from suyton.domain.round.score_table import Check, FinalScore, FinalSheet
+from tests.domain.cases import DEPUTY_UNIT, LEADER_UNIT, MERIT, OTHER_UNIT, UNIT
+from tests.domain.score_tables import FULL, TABLE, sheet
+from tests.explorer.moves import votes
+from tests.explorer.moves.base import LEADER, LONG, OFFICE, PAPER, build_unit_officer, by_user, by_workflow
+
+SCORED, CHECKER = build_unit_officer(UNIT), build_unit_officer(OTHER_UNIT)
+"""Only the main nomination's unit registers and scores itself, and only one other unit checks it."""
+
+
+def list_moves(world, case):
+    nominations = world.list_cases("nomination")
+    if case.last_act:
+        before = world.get_state_before_last_act(case)
+        yield by_user(case, requests.TakeBackRoundAct(LEADER, nominations=nominations, before=before))
+    leader = DEPUTY_UNIT if case.leader_unit_id == LEADER_UNIT else LEADER_UNIT
+    yield by_user(case, requests.ChangeMembers(OFFICE, leader, case.leader_unit_id, world.reason))
+    yield from _list_adoptions(world, case, nominations)
+    if case.stage is RoundStage.NEW or case.stage in STAGES_BEFORE_ADOPTION:
+        yield from _list_planning_moves(world, case)
+        yield from _list_scoring_moves(world, case)
+    elif case.stage is RoundStage.BALLOTING:
+        yield by_user(case, requests.ExtendBallot(LEADER, world.now + LONG, world.reason))
+        yield from _list_counts(world, case, nominations)
+    else:
+        yield from _list_moves_between_ballots(world, case, nominations)
+        yield from _list_paper_count_moves(world, case, nominations)
+
+
+def _list_planning_moves(world, case):
+    yield by_user(case, requests.LaunchYear(LEADER, "The plan"))
+    yield by_user(case, requests.Register(SCORED, UNIT, (MERIT,), "The targets", world.reason))
+    yield by_user(case, requests.ReviewYear(LEADER, "The findings"))
+    yield by_user(case, requests.OpenScoring(LEADER, world.now.replace(hour=23)))
+    yield by_user(case, requests.OpenRound(LEADER))
+    yield by_user(case, requests.ExtendScoring(LEADER, world.now.replace(hour=23), world.reason))
+
+
+def _list_scoring_moves(world, case):
+    reason = world.reason
+    yield by_user(case, sheets.AdoptScoreTable(LEADER, TABLE.criteria, 1, TABLE.bonus_maximum, reason))
+    yield by_user(case, requests.AssignChecks(LEADER, (Check(UNIT, OTHER_UNIT),)))
+    yield by_user(case, requests.DisputeCheck(SCORED, UNIT, reason))
+    if case.table:
+        lower = sheet(FULL | {"I.1": "50"}, {"I.1": reason})
+        yield by_user(case, sheets.SubmitSelfSheet(SCORED, UNIT, case.table.version, sheet()))
+        yield by_user(case, sheets.CrossCheckSheet(CHECKER, UNIT, OTHER_UNIT, case.table.version, lower))
+    else:
+        yield by_user(case, requests.SubmitSelfScore(SCORED, UNIT, Decimal(95)))
+        yield by_user(case, requests.CrossCheckScore(CHECKER, UNIT, OTHER_UNIT, Decimal(90), reason))
+
+
+def _list_adoptions(world, case, nominations):
+    """Yield, for each nomination, the adoption or correction of the scores that makes its unit the sole leader."""
+    reason = world.reason
+    looked_up = {
+        "is_contested": ballot.is_result_contested(nominations),
+        "passed_over": ballot.list_ended_for_not_leading(nominations),
+    }
+    for leading in nominations:
+        points = {line.unit_id: 59 if line.unit_id == leading.unit_id else 50 for line in case.scores}
+        if case.table:
+            reasons = dict.fromkeys(FULL, reason)
+            finals = (FinalSheet(unit, sheet(FULL | {"I.1": one}, reasons), reason) for unit, one in points.items())
+            request = sheets.AdoptSheets(LEADER, case.table.version, tuple(finals), reason=reason, **looked_up)
+        else:
+            finals = (FinalScore(unit, Decimal(one), reason) for unit, one in points.items())
+            request = requests.AdoptScores(LEADER, tuple(finals), reason=reason, **looked_up)
+        yield by_user(case, request, f"led by {leading.id}")
+
+
+def _list_moves_between_ballots(world, case, nominations):
+    yield by_user(case, requests.OpenBallot(LEADER, world.now + LONG, nominations=nominations))
+    yield by_user(case, requests.HoldSecondBallot(LEADER, world.now + LONG))
+    yield by_user(case, requests.ReportRound(LEADER, remark=world.reason))
+    for chosen, name in votes.list_choices(ties.list_open_ties(case.tally)):
+        yield by_user(case, requests.BreakTie(LEADER, chosen, world.reason), name)
+
+
+def _list_paper_count_moves(world, case, nominations):
+    if pending := paper_count.find_pending_count(case.paper_counts):
+        yield by_user(case, requests.ConfirmPaperCount(OFFICE, pending.ballot_id, nominations))
+        yield by_user(case, requests.RefusePaperCount(OFFICE, pending.ballot_id, world.reason))
+        return
+    candidates = ties.list_open_ties(case.tally) or ballot.list_bloc_candidates(case, nominations, world.rulebook)
+    voters = len(case.voters)
+    for figures, name in votes.list_paper_votes(candidates, voters):
+        yield by_user(case, requests.EnterPaperCount(LEADER, world.now, voters, figures, PAPER, nominations), name)
+
+
+def _list_counts(world, case, nominations):
+    if from_paper := paper_count.find_paper_count(case.paper_counts, case.ballot_id):
+        tallies = [(paper_vote.tally_bloc_paper_count(case, from_paper, nominations, world.rulebook), "from paper")]
+    else:
+        tallies = votes.list_tallies(count.build_count(case, world.rulebook, world.now))
+    for tally, name in tallies:
+        record = partial(count.record_result, case, tally, count.build_result_act(case, tally, world.now))
+        yield by_workflow(case, RoundAct.RECORD_COUNT, record, name)

@@ -1,0 +1,35 @@
+"""The results that a vote can have. All voters vote alike, so any two winners are tied."""
+
+from itertools import combinations
+
+from suyton.domain.ballot.ballot import Choice, tally_ballot
+from suyton.domain.ballot.paper_count import PaperVotes
+
+
+def list_choices(candidates):
+    """Yield every subset of the candidates' ids, with its name in a path, such as `for a and b`."""
+    ids = [one.nomination_id for one in candidates]
+    for size in range(len(ids) + 1):
+        for chosen in combinations(ids, size):
+            yield chosen, f"for {' and '.join(chosen) or 'nobody'}"
+
+
+def tally_votes(count, chosen):
+    """Tally a box in which everybody on the roll supports the chosen candidates, with any written opinions."""
+    ballot = count.ballot
+    paper = {one.nomination_id: Choice.YES if one.nomination_id in chosen else Choice.NO for one in ballot.slate}
+    return tally_ballot(ballot, [*[paper] * len(ballot.roll), *count.opinions], count.ranking)
+
+
+def list_tallies(count):
+    """Yield every tally of a box, with its name in a path. None stands for papers that cannot be decrypted."""
+    for chosen, name in list_choices(count.ballot.slate):
+        yield tally_votes(count, chosen), name
+    yield tally_ballot(count.ballot, []), "without quorum"
+    yield None, "undecryptable"
+
+
+def list_paper_votes(candidates, voters):
+    """Yield the figures of minutes in which all candidates win, and of minutes in which all lose."""
+    yield tuple(PaperVotes(one.nomination_id, yes=voters) for one in candidates), "for all"
+    yield tuple(PaperVotes(one.nomination_id, yes=0, no=voters) for one in candidates), "for nobody"
