@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from functools import wraps
+from operator import attrgetter
 from typing import Any, TypeVar, cast
 
 T = TypeVar("T")
@@ -27,6 +28,8 @@ RELEASED_NAMES = {
     "select_rulebook_for_year": "for_year",
 }
 """By current name."""
+ADDED_METHODS = {"find_signer_name": attrgetter("signer_name")}
+"""What an adapter that was written for an earlier release does instead of a method that it lacks."""
 
 
 def with_released_methods(cls: Class) -> Class:
@@ -77,7 +80,9 @@ class _CurrentNamesProxy:
     def __getattr__(self, name: str) -> Any:
         if not hasattr(self._adapter, name) and hasattr(self._adapter, RELEASED_NAMES.get(name, name)):
             name = RELEASED_NAMES[name]
-        found = getattr(self._adapter, name)
+        found = (
+            getattr(self._adapter, name, ADDED_METHODS[name]) if name in ADDED_METHODS else getattr(self._adapter, name)
+        )
         if name in {"in_force", "proposed"}:  # these return another port, `RulesInForce`
             return lambda *args, **keywords: with_current_names(found(*args, **keywords))
         return found

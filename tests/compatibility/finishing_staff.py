@@ -6,11 +6,12 @@ from contextlib import contextmanager
 from functools import partial
 
 from suyton.client import Refused
+from suyton.demo.phases import Phase
 from suyton.demo.player import StoryPlayer, format_time_from_now
 from suyton.demo.province import DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.staff import DAY, TASK_HANDLERS, Staff, convene_sittings, draft_decisions
+from suyton.demo.staff import DAY, TASK_HANDLERS, Staff, build_task_case_path, convene_sittings, draft_decisions
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 
 
@@ -19,8 +20,22 @@ def open_fresh_ballot(staff, login, task):
     staff.perform_act(login, f"/rounds/{round_id}/ballot", {"closes_at": format_time_from_now(DAY)})
 
 
+def issue_or_send_back(staff, login, task):
+    """Issue a decision. If midnight has parted it from the title that reduces its prize, do as the refusal advises."""
+    try:
+        TASK_HANDLERS[Phase.SIGNING]["issue"](staff, login, task)
+    except Refused as refusal:
+        decision, path = staff.fetch_case(task["subject"]), build_task_case_path(task)
+        if refusal.code != "other_title_not_issued":
+            raise
+        reason = {"reason": "Tính lại tiền thưởng."}
+        if decision["stage"] == "numbered":
+            staff.perform_act(login, f"{path}/number-release", reason)
+        staff.perform_act(decision["signer_id"], f"{path}/sending-back", reason)
+
+
 HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
-HANDLERS["place_on_fresh_ballot"] = open_fresh_ballot
+HANDLERS |= {"place_on_fresh_ballot": open_fresh_ballot, "issue": issue_or_send_back}
 STALL_SECONDS = 120
 """Give up after this long without a recorded act."""
 PAUSE_SECONDS = 0.3

@@ -26,7 +26,9 @@ from suyton.ports import (
     RulesInForce,
     SignatureSpec,
 )
+from suyton.ports.compatibility import with_current_names
 from tests.api.callers import sign_in_client
+from tests.domain.cases import decision
 from tests.fixtures.service import NO_SERVER, application, build_test_settings, demonstration
 from tests.support.papers.plain_papers import SECRET, PlainChecker, PlainSigner, certificate_of
 from tests.support.people import STANDING
@@ -191,3 +193,8 @@ def test_the_newest_archived_rulebook_is_found_under_the_released_name(sqlite_da
     archive.keep([last], datetime(2024, 1, 1, tzinfo=UTC))
     archive.keep([first], datetime(2025, 1, 1, tzinfo=UTC))
     assert archive.newest() == first
+
+
+def test_an_adapter_that_lacks_a_newer_method_behaves_as_in_its_release():
+    draft = decision()
+    assert with_current_names(object()).find_signer_name(draft) == draft.signer_name != ""

@@ -12,7 +12,7 @@ from enum import StrEnum
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, find_cut_off_day, to_local_date
-from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.incidents import AgencyAnswer, get_consultation_limit
 from suyton.domain.nomination.limits import (
     ExplanationLine,
     build_explanation_line,
@@ -21,7 +21,6 @@ from suyton.domain.nomination.limits import (
     find_max_time_at_stage,
     find_task_deadline_clause,
     find_time_limit,
-    get_consultation_limit,
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage

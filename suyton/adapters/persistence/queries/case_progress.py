@@ -1,9 +1,9 @@
 """Queries on the progress of cases in the database, for comparison with Temporal."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import bindparam, exists, func, select
+from sqlalchemy import ColumnElement, bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision, read_placing_progress
@@ -32,7 +32,7 @@ _FIND_BOX = select(BallotRow.stage, _IS_VOTER_AWAITED).where(BallotRow.id == bin
 
 # A closed nomination's only deadline is that of an open complaint.
 _AWAITS_ANSWER = NominationRow.is_closed & (NominationRow.due_at < DeadlineDateTime.never)
-_OPEN = (
+_OPEN: Sequence[tuple[str, type[CaseRow], ColumnElement[bool]]] = (
     *((case_type, row, ~row.is_closed) for case_type, row in _ROWS.items()),
     ("nomination", NominationRow, _AWAITS_ANSWER),
 )
