@@ -37,7 +37,7 @@ from suyton.domain.decision.requests import (
     UnpublishDecision,
     check_draft_nominations,
 )
-from suyton.domain.errors import AlreadySigned, DomainError, NominationNotReady
+from suyton.domain.errors import ActedOnSince, AlreadySigned, DomainError, NominationNotReady
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
 from suyton.domain.nomination.list_acts import (
@@ -191,6 +191,8 @@ class ProvinceAtWork:
             if case.stage is S.IN_SIGNING:
                 self._strike(case.decision_id, case_id, request.reason_given)
         if isinstance(request, on_case.TakeBack):
+            if case.round_id and bloc_round.has_gone_on_without(self.round, case):  # as the repository checks
+                raise ActedOnSince()
             request = replace(request, before=self.before[case_id])
         left = self.cases[case_id]
         self._save_nomination(request.validate_and_apply(case, self.by(request), self.rules))

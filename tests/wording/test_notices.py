@@ -44,7 +44,7 @@ from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeSt
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.incidents import UNCOUNTED, Complaint, Consultation
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.notices import NominationNotices
+from suyton.domain.nomination.notices import NominationNotices, announce_to_agencies
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult, OnNomination
@@ -121,12 +121,18 @@ def nomination_notices() -> list[Notice]:
     about = NominationNotices(CASE, NOW, build_rulebook().escalation_role)
     at_each_stage = [replace(about, case=replace(CASE, stage=stage)) for stage in NominationStage]
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
+    contested = replace(about, case=replace(CASE, complaint=Complaint("Sai", NOW, NOW)))
+    withdrawn = replace(CASE, stage=NominationStage.WITHDRAWN)
     later = [row.act for row in OnNomination.procedure.transitions if row.notice]
     return [
         *(notice for one in at_each_stage for notice in one.list_outcome()),
         *about.list_reminders(),
         *about.list_overdue(),
         *about.list_agency_silent(),
+        *contested.list_complaint_reminders(),
+        *contested.list_complaint_overdue(),
+        *announce_to_agencies(CASE, Step(withdrawn, replace(some_entry(), reason=CASE.reason))),
+        *announce_to_agencies(withdrawn, Step(CASE, replace(some_entry(), reason=CASE.reason))),
         *after(about, *(ListAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
         *after(about, *map(some, ON_NOMINATIONS), before=returned),
         *after(about, replace(some(Consult), letter="")),
@@ -357,6 +363,8 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     ],
 )
 def test_a_corrected_number_is_said_to_be_that_of_its_own_document(route, source, words):
-    about = NominationNotices(replace(CASE, route=route, decision_id="d1"), NOW, Role.CHAIRMAN, CASE)
+    stage = NominationStage.FORWARDED if Station.FORWARDING in route else NominationStage.AWARDED
+    case = replace(CASE, route=route, stage=stage, decision_id="d1")
+    about = NominationNotices(case, NOW, Role.CHAIRMAN, case)
     notice, *_ = after(about, ListAct(NominationAct.NOTE_NUMBER, source, "k", decision_number="234/TTr-UBND"))
     assert words in Wording.load().format_message("en", f"notice.{notice.code}", **notice.facts)

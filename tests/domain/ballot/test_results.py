@@ -50,9 +50,10 @@ def test_a_returned_dossier_keeps_its_reason_when_a_consultation_times_out():
     assert outcome_and_reason(timed_out.state) == ("returned", "a copy is missing")
 
 
-def test_an_act_without_a_result_leaves_the_last_one_with_its_reason():
+def test_an_act_without_a_result_leaves_the_last_one_until_the_stage_ends():
     resubmitted = apply_in_appraisal(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
     assert outcome_and_reason(resubmitted) == ("supplemented", "here it is")
+    assert outcome_and_reason(apply_in_appraisal(HOLD, CLEAR, CONSULT)) == ("hold_cleared", "nothing found")
     passed = apply_in_appraisal(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
     assert passed.stage is NominationStage.AWAITING_COUNCIL
-    assert outcome_and_reason(passed) == ("hold_cleared", "nothing found")
+    assert outcome_and_reason(passed) == ("", "")

@@ -113,7 +113,7 @@ def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
     held = replace(build_nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9)
     withdrawn = do(held, NominationAct.WITHDRAW, UNIT_OFFICER, "an error in the report")
     assert (withdrawn.is_closed, withdrawn.reason) == (True, "an error in the report")
-    assert (withdrawn.sitting_id, withdrawn.decision_id) == ("s-1", "d-1")
+    assert (withdrawn.sitting_id, withdrawn.decision_id) == ("s-1", "")
     again = do(withdrawn, NominationAct.PROPOSE, UNIT_OFFICER)
     assert (again.stage, again.revision) == (NominationStage.IN_BLOC, 11)
     assert (again.sitting_id, again.decision_id, again.reason) == ("", "", "")

@@ -42,6 +42,9 @@ class NominationLife(RuleBasedStateMachine):
         # A rule beside the table: a bloc does not end what appraisal returned.
         if act is NominationAct.NOT_ACCLAIM and before.returned_from is NominationStage.IN_APPRAISAL:
             expected = False
+        # Nor does the standing body end what the bloc returned.
+        if act is NominationAct.REFUSE and before.returned_from is NominationStage.IN_BLOC:
+            expected = False
         # Another: of refused dossiers only one that lacked papers, which nobody says here, comes again.
         if act is NominationAct.RESUBMIT and before.stage is NominationStage.REFUSED:
             expected = False
@@ -92,8 +95,10 @@ class NominationLife(RuleBasedStateMachine):
 
     @invariant()
     def a_returned_case_knows_where_it_came_from(self) -> None:
-        is_returned = self.case.stage is NominationStage.RETURNED
-        assert (self.case.returned_from is not None) is is_returned
+        if self.case.stage is NominationStage.REFUSED:
+            assert self.case.returned_from in {None, NominationStage.AWAITING_FRESH_BALLOT}
+        else:
+            assert (self.case.returned_from is not None) is (self.case.stage is NominationStage.RETURNED)
 
     @invariant()
     def the_stage_is_never_older_than_the_clock(self) -> None:
