@@ -54,7 +54,6 @@ STAND_IN_ROLES = (
     Role.RECORDS_CLERK,
 )
 """Roles that pass to a stand-in. Personal ones never do: council votes, signing, auditing, administration."""
-_NEVER_STAND_IN = frozenset({Role.AUDITOR, Role.ADMINISTRATOR})
 _ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE_TAG = "account:absence:entered"
 DISMISSED_TAG = "administrator:account:closed"
@@ -189,7 +188,7 @@ class Person:
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(one.role in _NEVER_STAND_IN for one in self.list_unexpired_appointments(at))
+            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.list_unexpired_appointments(at))
         )
 
     def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
@@ -510,7 +509,7 @@ def _add_appointment(
         check_deadline_in_future(ends, begins)
     if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
-    if office.role in _NEVER_STAND_IN and case.list_stand_in_duties(at):
+    if office.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
         raise errors.StandsIn(name=case.name)
     appointment = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}

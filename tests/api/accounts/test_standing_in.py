@@ -138,10 +138,9 @@ async def test_the_absent_person_is_told_that_the_substitute_leaves(client_witho
     assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"
 
 
-@pytest.mark.parametrize("role", ["administrator", "auditor"])
-async def test_a_substitute_becomes_an_administrator_or_auditor_only_after_that_duty(admin, role):
+async def test_a_substitute_becomes_an_administrator_only_after_that_duty(admin):
     await admin.do("/people/so-noi-vu/absences", AWAY)
-    office = {"office": f"{role}/bac-kan", "begins_on": TODAY.isoformat()}
+    office = {"office": "administrator/bac-kan", "begins_on": TODAY.isoformat()}
     assert read_problem(await admin.act("/people/so-y-te/offices", office)) == (409, "stands_in")
     await admin.do("/people/so-noi-vu/absences/end", {})
     await admin.do("/people/so-y-te/offices", office)
