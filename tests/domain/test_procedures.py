@@ -130,12 +130,13 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
             for stage in CLOSED_STAGES
         ),
     },
-    "fact": {("amend_honour", "annulled")},
+    "fact": {("amend_honour", "annulled"), ("restore_tick", "struck")},
 }
 """A withdrawn case may be proposed anew, and one refused for its papers sent again; a result may be
 complained of, corrected, cancelled; a bloc votes afresh after a complaint; a dossier is kept longer or
 destroyed, and the last act taken back; a higher level answers; who has left may come back; a
-movement's review is put right; a paper entry is corrected or annulled, and publishing undone."""
+movement's review is put right; a paper entry is corrected or annulled, and publishing undone; a tick
+returns with the pass that made it."""
 
 
 @each_that_ends

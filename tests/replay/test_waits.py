@@ -29,6 +29,7 @@ WITH_STATUS_ONLY = [
     ("decided-by-the-unit.1-nomination", "the head of its unit"),
     ("opinions-after-the-council.2-nomination", "the written opinions"),
     ("cancelled.6-nomination", "the standing body to recover"),
+    ("complaint-left-unanswered.3-nomination", "the answer to its unit's complaint"),
     ("awarded.1-round", "the leader to open the ballot"),
     ("tie-broken-in-the-bloc.1-round", "the leader to break the tie"),
     ("awarded.1-round", "the leader to report"),

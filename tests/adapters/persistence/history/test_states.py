@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum
 from types import NoneType
-from typing import Any, get_args, get_origin, get_type_hints
+from typing import Any, Literal, get_args, get_origin, get_type_hints
 
 import pytest
 from sqlalchemy import Column, MetaData, Table, insert, select, text
@@ -53,6 +53,8 @@ def full(kind: Any) -> Any:
         return tuple(full(part) for part in parts)
     if get_origin(kind) in {dict, Mapping}:
         return {"b": full(parts[1]), "a": full(parts[1])}
+    if get_origin(kind) is Literal:
+        return parts[0]
     if parts:  # a union
         return full(parts[0])
     if is_dataclass(kind) and isinstance(kind, type):
