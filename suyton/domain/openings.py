@@ -8,7 +8,7 @@ a repeated request is recognised.
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import Annotated, Any, ClassVar, Literal
+from typing import Any, ClassVar, Literal
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor
@@ -18,7 +18,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
+from suyton.domain.request import Files, Reason, Request, Text, Year
 from suyton.domain.round.requests import LaunchYear, OpenRound
 from suyton.domain.rules.terms import Station, VoteBy
 from suyton.domain.sitting.procedure import SittingStage
@@ -173,8 +173,6 @@ class Granting(Drafting):
     proposal: Text = ""
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
-    sent_back: Annotated[str, LookedUp] = ""
-    """The id of an earlier draft, whose recipients keep the merit that it states."""
     endpoint = Endpoint("", "Send a draft decision for signature")
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],

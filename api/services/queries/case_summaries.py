@@ -8,6 +8,7 @@ from functools import reduce
 
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.sources import Reader
+from api.services.queries.draft_citations import map_worded_citations
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.findings import load_findings
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
@@ -24,7 +25,7 @@ from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.nomination.summary import (
-    APPRAISAL_TAGS,
+    CITATION_TAGS,
     AwardGrant,
     CaseSummary,
     LaterDecision,
@@ -65,12 +66,18 @@ def load_case_summaries(
     sittings = [mark_annulled_results(queries, one) for one in _list_counted_sittings(queries, visibility, cases)]
     voters: list[BlocRound | Sitting] = [*rounds, *sittings]
     boxes = {f"ballot:{id_}": id_ for one in voters for id_ in map_ballot_ids(one).values()}
-    entries = queries.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *APPRAISAL_TAGS})
+    entries = queries.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *CITATION_TAGS})
     times: dict[str, datetime] = {id_: entries[chain][0].at for chain, id_ in boxes.items() if chain in entries}
     votes = {one.chain: map_vote_results(one, _list_minutes_lines(rulebooks, one), times) for one in voters}
     decisions = _map_readable_decisions(queries, visibility, cases)
     changes = queries.list_issued_changes([id_ for id_, one in decisions.items() if one.stage is DecisionStage.ISSUED])
     recipients = {(one.id, to.nomination_id): to for one in (*decisions.values(), *changes) for to in one.standing}
+    undrafted = {one.id: entries.get(one.chain, ()) for one in cases if not (one.decision_id or one.is_closed)}
+    worded = {
+        id_: merit
+        for id_, (merit, draft) in map_worded_citations(queries, undrafted).items()
+        if may_read_decision(visibility, draft)
+    }
 
     def summarise(case: Nomination) -> CaseSummary:
         reads_record = may_read_unit_data(visibility, case.record_unit_id)
@@ -85,7 +92,7 @@ def load_case_summaries(
             award_id=case.named_award,
             year=case.year,
             is_school_year=case.is_school_year,
-            merit=recipient.merit if recipient else _find_proposed_merit(case, passed),
+            merit=recipient.merit if recipient else worded.get(case.id) or _find_proposed_merit(case, passed),
             results=case.summary,
             votes=tuple(_list_votes(case, votes)),
             unclear=find_pass_with_unproven_conditions(passed),

@@ -64,6 +64,7 @@ ENTRY_CORRECTED = "clerk:decision:entry_corrected"
 NUMBER_RELEASED = "clerk:decision:number_released"
 SIGNED_FILE_HANDED_IN = "office:decision:signed"
 SENT_BACK, RECIPIENT_STRUCK = "signer:decision:sent_back", "signer:recipient:struck"
+MERIT_WORDED = "standing:merit:worded"
 ISSUED_ON_PAPER = "clerk:decision:issued_on_paper"
 ANNULMENT_REQUESTED = "clerk:decision:annulment_requested"
 ENTRY_ANNULLED = "signer:decision:entry_annulled"
@@ -162,7 +163,7 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.WORD_MERIT, at={Stage.IN_SIGNING}, by=(Role.STANDING_OFFICER,),
-            tag="standing:merit:worded", departure=USUAL,
+            tag=MERIT_WORDED, departure=USUAL,
         ),
         define_transition(
             Act.REASSIGN, at={Stage.IN_SIGNING}, by=(Role.STANDING_OFFICER, Role.CHAIRMAN),

@@ -169,7 +169,8 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
     Users cannot invent ids, because two ids would let one deed be rewarded twice. If the id is that of a known
-    movement, the name is ignored. Raises AchievementUnknown or NoAchievementYet for an id that is not on record.
+    movement, the name is ignored; a deed is spelled as it was typed last. Raises AchievementUnknown or
+    NoAchievementYet for an id that is not on record.
     """
     by_id = {one.id: one for one in known}
     name, code = candidature.achievement_name, candidature.achievement_id
@@ -188,7 +189,7 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     return replace(
         candidature,
         achievement_id=code,
-        achievement_name=deed.display_name,
+        achievement_name=" ".join(name.split()) if name and not deed.is_movement else deed.display_name,
         achieved_from=candidature.achieved_from or deed.first,
         achieved_to=candidature.achieved_to or deed.last,
     )

@@ -21,6 +21,10 @@ from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.sitting.state import Sitting
 
 APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
+_PROPOSAL_TAGS = list_audit_tags(NominationAct.PROPOSE)
+_DRAFT_TAGS = list_audit_tags(NominationAct.PLACE_ON_DECISION)
+CITATION_TAGS = {*APPRAISAL_TAGS, *_PROPOSAL_TAGS, *_DRAFT_TAGS, *list_audit_tags(NominationAct.RESUBMIT)}
+"""The audit tags of the acts from which a case's citation follows."""
 _BEFORE_THE_PASS = {
     NominationStage.IN_BLOC,
     NominationStage.IN_BALLOT,
@@ -176,6 +180,17 @@ def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> En
     if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
         return None
     return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)
+
+
+def list_drafts_since_own_citation(entries: Sequence[Entry]) -> list[str]:
+    """List the audit chains of the drafts that named a case since its unit last entered the citation, oldest first."""
+    drafts: list[str] = []
+    for one in entries:
+        if one.tag in _DRAFT_TAGS:
+            drafts.append(one.facts["source"])
+        elif one.tag in _PROPOSAL_TAGS or "merit" in one.facts.get("changed_texts", ""):
+            drafts.clear()
+    return drafts
 
 
 def find_pass_with_unproven_conditions(appraisal: Entry | None) -> PassWithUnprovenConditions | None:

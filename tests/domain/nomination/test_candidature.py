@@ -88,9 +88,10 @@ def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
 def test_an_achievement_is_called_as_it_was_before():
     """However it is typed, because two codes would let one achievement be rewarded twice."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
-    for typed in (replace(PERSON, achievement_name=" chống  LŨ tháng 9"), replace(PERSON, achievement_id="lu-2024")):
-        candidature = match_or_create_achievement_id(typed, known)
-        assert (candidature.achievement_id, candidature.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
+    typed = match_or_create_achievement_id(replace(PERSON, achievement_name=" chống  LŨ tháng 9"), known)
+    chosen = match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2024"), known)
+    assert (typed.achievement_id, chosen.achievement_id) == ("lu-2024", "lu-2024")
+    assert chosen.achievement_name == "Chống lũ tháng 9"
     new = match_or_create_achievement_id(replace(PERSON, achievement_name="Cứu người"), known)
     assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")
     with pytest.raises(errors.AchievementUnknown) as refusal:
@@ -98,6 +99,13 @@ def test_an_achievement_is_called_as_it_was_before():
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
     with pytest.raises(errors.NoAchievementYet):
         match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), ())
+
+
+@pytest.mark.parametrize(("is_movement", "printed"), [(False, "Cứu người trong lũ"), (True, "Cứu nguời trong lủ")])
+def test_a_deed_is_spelled_as_typed_last_and_a_movement_as_entered(is_movement, printed):
+    known = [Achievement("cuu-nguoi-trong-lu", "Cứu nguời trong lủ", is_movement=is_movement)]
+    typed = replace(PERSON, achievement_name="Cứu  người trong lũ ")
+    assert match_or_create_achievement_id(typed, known).achievement_name == printed
 
 
 def test_a_sudden_achievement_has_a_name():

@@ -9,6 +9,7 @@ from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, send, send_through_review
 from tests.pages.signing_in import open_as
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
@@ -68,3 +69,29 @@ async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, 
     form = (await open_as(visitor, STANDING_BODY, path)).form("refuse")
     await send_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
     assert (await office.read(path))["stage"] == "refused"
+
+
+async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymous_client, visitor):
+    case = await create_nomination_at(anonymous_client, "in_signing")
+    office, unit, signer = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT, "chu-tich")]
+    path = f"/nominations/{case['id']}"
+
+    async def send_back():
+        await signer.do(f"/decisions/{(await office.read(path))['decision_id']}/sending-back", {"reason": "Xem lại"})
+        await wait_until(lambda: office.read(path), lambda found: found["stage"] == "awaiting_decision")
+
+    async def draft_again():
+        draft_id = (await advance_nomination(anonymous_client, case["id"], "in_signing"))["decision_id"]
+        return (await office.read(f"/decisions/{draft_id}"))["recipients"][0]["merit"]
+
+    await office.do(f"/decisions/{case['decision_id']}/merits", {"merit": "Đã cứu rừng"})
+    await send_back()
+    assert "Đã cứu rừng" in (await open_as(visitor, STANDING_BODY, path)).words
+    assert await draft_again() == "Đã cứu rừng"
+    await send_back()
+    assert await draft_again() == "Đã cứu rừng"
+
+    await send_back()
+    await office.do(f"{path}/return", {"reason": "Sửa thành tích"})
+    await unit.do(f"{path}/resubmission", {"merit": "Đã dập cháy"})
+    assert await draft_again() == "Đã dập cháy"
