@@ -8,7 +8,7 @@ from suyton.domain.nomination.incidents import Complaint
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
-from suyton.domain.nomination.requests import TakeBack, find_role_notified_of_last_act
+from suyton.domain.nomination.requests import TakeBack, Withdraw, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.notices import NO_FACTS, Addressee, Notice, Notices, NoticeTrigger, announce
 from suyton.domain.procedure import Step, drop_empty_values
@@ -67,6 +67,15 @@ class NominationNotices(Notices[Nomination]):
                 yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
         yield from super().list_since(before, trigger)
         yield from self.list_outcome()
+        if before.received_at:
+            yield from self._tell_office_of_withdrawal(before, trigger)
+
+    def _tell_office_of_withdrawal(self, before: Nomination, trigger: NoticeTrigger) -> Iterator[Notice]:
+        office = Role.STANDING_OFFICER, before.standing_body_id
+        if isinstance(trigger, Withdraw):
+            yield self._build("nomination_withdrawn", *office)
+        elif isinstance(trigger, TakeBack) and before.stage is NominationStage.WITHDRAWN:
+            yield self._build("act_taken_back", *office, {"act": NominationAct.WITHDRAW.value})
 
     def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:
         """Yield the notice to the unit that `PROCEDURE` defines for a list's act, keyed to be sent only once."""

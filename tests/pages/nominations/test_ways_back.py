@@ -9,6 +9,7 @@ from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import open_page, send, send_through_review
 from tests.pages.signing_in import open_as
+from tests.support.papers.paper_office import send_with_retries
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
@@ -95,3 +96,12 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
     await office.do(f"{path}/return", {"reason": "Sửa thành tích"})
     await unit.do(f"{path}/resubmission", {"merit": "Đã dập cháy"})
     assert await draft_again() == "Đã dập cháy"
+
+
+async def test_the_office_is_told_that_a_dossier_it_received_is_withdrawn_and_back(anonymous_client):
+    case = await create_nomination_at(anonymous_client, "in_appraisal")
+    office, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
+    await unit.do(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})
+    assert (await send_with_retries(unit, f"/nominations/{case['id']}/taking-back", {})).is_success
+    notices = await office.read_list("/notices")
+    assert [one["code"] for one in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]
