@@ -191,7 +191,7 @@ class ProvinceAtWork:
             if case.stage is S.IN_SIGNING:
                 self._strike(case.decision_id, case_id, request.reason_given)
         if isinstance(request, on_case.TakeBack):
-            if case.round_id and bloc_round.has_gone_on_without(self.round, case):  # as the repository checks
+            if case.round_id and bloc_round.is_undo_overtaken(self.round, case, self.before[case_id]):
                 raise ActedOnSince()
             request = replace(request, before=self.before[case_id])
         left = self.cases[case_id]

@@ -3,7 +3,7 @@
 from suyton.domain import errors
 from suyton.domain.decision import annulment, citing
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.round import bloc_round
 
 
@@ -21,8 +21,7 @@ def _check_nomination_record(world, record):
     if record.row.act is NominationAct.PROPOSE and round_:
         bloc_round.check_may_propose(round_, case.unit_id)
     if record.row.act is NominationAct.TAKE_BACK:
-        has_missed_report = case.stage is NominationStage.ACCLAIMED and round_.is_closed
-        if has_missed_report or (round_ and bloc_round.has_gone_on_without(round_, record.before)):
+        if round_ and bloc_round.is_undo_overtaken(round_, record.before, case):
             raise errors.ActedOnSince()
         if case.is_closed and not record.before.decision_id:
             citing.check_undo_keeps_current_number(case, world.list_cases("decision"))

@@ -1,6 +1,7 @@
 """Database steps that upgrade the running cases of earlier releases."""
 
 from collections.abc import Collection, Iterable, Iterator
+from functools import cache, partial
 
 from sqlalchemy import ColumnElement, delete, exists, func, or_, select, union
 from sqlalchemy.orm import Session
@@ -73,8 +74,9 @@ class PendingUpgrades(Queries):
 
 
 def list_cases_without_deadline(session: Session, cases: Iterable[Nomination]) -> Iterator[Nomination]:
-    for case in (one for one in cases if one.stage in STAGES_THAT_LOST_DEADLINES):
-        rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
+    find_rulebook = cache(partial(find_archived_rulebook, session))
+    for case in (one for one in cases if one.stage in STAGES_THAT_LOST_DEADLINES and one.due_at is None):
+        rulebook = find_rulebook(case.pack_id, case.pack_sha256)
         if rulebook and has_lost_deadline(case, rulebook):
             yield case
 
