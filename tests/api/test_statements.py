@@ -27,8 +27,10 @@ LISTS = {
 FEW, MANY = 1, 30
 MOST = 24
 """No page needs more statements than this, apart from the signer's card."""
-FOR_SIGNERS_CARD = {"/signing": 34}
-"""The card reads the votes, allowances, units and records of a decision's recipients, and runs the checks of `verify`."""
+FOR_SIGNERS_CARD = {"/signing": 36}
+"""The card reads the votes, allowances, units, records and time limits of a decision's recipients, and its signer's
+name, and runs the checks of `verify`.
+"""
 
 
 def judged(step: Step[CaseT]) -> Step[CaseT]:

@@ -196,8 +196,10 @@ class PageContext(PageFormatter):
 
     def name_signer(self, decision: Decision) -> str:
         """Return the name under which a decision was signed or, for a draft, would be signed now."""
-        is_draft = decision.stage is DecisionStage.IN_SIGNING
-        return self.container.database.cases.find_signer_name(decision) if is_draft else decision.signer_name
+        if decision.stage is not DecisionStage.IN_SIGNING:
+            return decision.signer_name
+        is_own = decision.signer_id == self.actor.account_id
+        return self.actor.name if is_own else self.container.database.cases.find_signer_name(decision)
 
     def has_signer_left(self, decision: Decision) -> bool:
         """Return whether the decision is signed but not numbered, and its signer has left office by today."""

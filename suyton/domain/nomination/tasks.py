@@ -32,6 +32,7 @@ def list_open_tasks(nomination: Nomination) -> tuple[Task, ...]:
 
 
 def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
+    until = nomination.due_at
     if nomination.open_holds and not nomination.is_closed:
         # The case is blocked until the standing body closes the hold.
         act, role = NominationAct.CLOSE_HOLD, Role.STANDING_OFFICER
@@ -40,15 +41,16 @@ def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
     elif nomination.is_held and nomination.stage in REFUSABLE_STAGES:
         # Fault was found, so the case can only be refused, unless the unit withdraws it.
         act, role = NominationAct.REFUSE, Role.STANDING_OFFICER
-    elif list_awaited_opinions(nomination):
+    elif awaited := list_awaited_opinions(nomination):
         act, role = NominationAct.ANSWER_CONSULTATION, Role.STANDING_OFFICER
+        until = min(one.due_at for one in awaited)
     elif nomination.stage is NominationStage.AWAITING_OPINIONS and is_publication_due(nomination):
         act, role = NominationAct.INVITE_OBJECTIONS, Role.STANDING_OFFICER
     elif nomination.stage in _AWAITED_ACT_BY_STAGE:
         act, role = _AWAITED_ACT_BY_STAGE[nomination.stage]
     else:
         return
-    yield _make_task(nomination, act, role, nomination.stage_since, nomination.due_at)
+    yield _make_task(nomination, act, role, nomination.stage_since, until)
 
 
 def list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:

@@ -77,7 +77,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
     files = {
         f"paper:{kind}": ("x.pdf", build_plain_pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring
     }
-    await anonymous_client.post(form.action, data=form.fields, files=files)
+    await anonymous_client.post(form.action, data=form.fields | {"remove": []}, files=files)
     sent_again = service.database.case_queries.get_nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
     assert tax in {paper.kind for paper in sent_again.dossier}

@@ -209,3 +209,10 @@ def test_the_blocs_report_makes_only_the_withdrawal_final_and_not_a_later_answer
     answered = do(withdrawn, requests.AnswerComplaint(OFFICE, False, "Đã rút"), at=MONTH_LATER)
     assert has_gone_on_without(reported, withdrawn)
     assert not has_gone_on_without(reported, answered)
+
+
+def test_a_dossier_returned_during_a_hold_is_not_asked_for_by_a_day():
+    held = do(DRAFT, requests.Propose(UNIT, dossier=DOSSIER), requests.OpenHold(OFFICE, HoldCause.INSPECTION, "Tra"))
+    request = requests.ReturnForSupplement(OFFICE, "Thiếu")
+    (notice,) = NominationNotices(held, NOW, Role.CHAIRMAN).list_for_act(request, do(held, request))
+    assert (notice.facts["until"], notice.facts["variant"]) == ("", "held")

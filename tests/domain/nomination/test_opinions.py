@@ -100,3 +100,7 @@ def test_a_returned_dossier_passes_the_appraisal_again_and_needs_new_opinions():
     assert returned.returned_from is NominationStage.IN_APPRAISAL
     appraised = do(replace(returned, stage=returned.returned_from), requests.PassAppraisal)
     assert list_awaited(recommend(appraised))[0] == ["Party"]
+
+
+def test_the_task_to_enter_an_opinion_is_due_with_that_opinion():
+    assert [task.until for task in list_open_tasks(WAITING)] == [WAITING.consultations[0].due_at]

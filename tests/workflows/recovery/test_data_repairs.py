@@ -72,7 +72,9 @@ async def test_an_item_marked_withdrawn_by_the_office_awaits_another_sitting(off
 
 
 async def test_a_running_case_goes_on_from_its_repaired_number(office):
+    pack_limits = office.rulebook.limits
     nomination, grant = await create_awarded_nomination(office)
+    office.rulebook = replace(office.rulebook, limits=pack_limits)
     await office.sign_and_issue(await office.create_change_draft(grant, **CANCELLING))
     await office.wait_for_stage(nomination, "in_recovery")
     case, awards = office.get_nomination(nomination), Awards(office.database)
