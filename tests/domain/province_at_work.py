@@ -301,6 +301,7 @@ class ProvinceAtWork:
         return self._call(after)
 
     def set_aside(self, called: Sitting, request: SetAsideItem) -> None:
+        request.check_before_accepting(called, self.now)
         after = self._sit(called, request)
         self.queue_signals(of_sitting.list_acts_on_set_aside(after, after.set_aside[-1:]))
 

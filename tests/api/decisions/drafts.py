@@ -4,8 +4,6 @@ import httpx
 
 from tests.api.callers import make_unique_key, sign_in_client
 
-_READ_BY_OTHER_TESTS = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
-
 
 async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
     """Submit one draft to each of these signers.
@@ -20,7 +18,6 @@ async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
         for one in reversed(granted)
         for recipient in one["recipients"]
         if recipient["nomination_id"].startswith("2023.") and not recipient["struck"]
-        if recipient["nomination_id"] != _READ_BY_OTHER_TESTS
     ]
     ids = []
     for number, signer in enumerate(signers):

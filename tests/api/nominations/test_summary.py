@@ -5,8 +5,6 @@ import pytest
 from tests.api.callers import API, read_problem, sign_in_client
 from tests.pages.signing_in import open_as
 
-pytestmark = pytest.mark.slow
-
 AWARDED = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 
 
