@@ -45,6 +45,7 @@ def comes_to_an_end(province: ProvinceAtWork) -> None:
             return
         # An agency may have nobody who answers.
         tasks = [task for task in province.tasks() if task.role is not Role.AGENCY_OFFICER]
+        tasks.sort(key=lambda task: task.act == "correct")  # it stays until its draft is issued, so that comes first
         assert any(province.does(task) for task in tasks), describe_waiting(still, tasks)
     raise AssertionError(describe_waiting(still, tasks))
 
