@@ -173,6 +173,8 @@ class Granting(Drafting):
     proposal: Text = ""
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
+    sent_back: Annotated[str, LookedUp] = ""
+    """The id of the earlier draft that prefilled the form. It is part of the request's released fingerprint."""
     endpoint = Endpoint("", "Send a draft decision for signature")
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],

@@ -181,9 +181,9 @@ def _redisplay_draft_form(ctx: PageContext) -> Response:
 @router.post("/new")
 @form_route(_redisplay_draft_form)
 async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
-    title, ticked = read_decision_title(form), form.get_all_values("nomination_id")
+    title, ticked, before = read_decision_title(form), form.get_all_values("nomination_id"), form.get_text("sent_back")
     if title == form.get_text("standard_title"):  # not reworded, so it follows the cases that are ticked now
         title = await run_in_threadpool(_build_default_grant_title, ctx, ticked) or title
-    opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked)
+    opening = parse_case_opening_request(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
     await require_review_confirmed(ctx, form, partial(_build_draft_review, ctx, form, opening))
     return await ctx.container.acts.opener.open_case(ctx.actor, form.idempotency_key, opening)
