@@ -8,7 +8,7 @@ a repeated request is recognised.
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import Any, ClassVar, Literal
+from typing import Annotated, Any, ClassVar, Literal
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor
@@ -18,7 +18,7 @@ from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint, HasEndpoint, example_file
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.request import Files, Reason, Request, Text, Year
+from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
 from suyton.domain.round.requests import LaunchYear, OpenRound
 from suyton.domain.rules.terms import Station, VoteBy
 from suyton.domain.sitting.procedure import SittingStage
@@ -174,7 +174,7 @@ class Granting(Drafting):
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
     sent_back: Annotated[str, LookedUp] = ""
-    """The id of the earlier draft that prefilled the form. It is part of the request's released fingerprint."""
+    """The id of the earlier draft that prefilled the form. It is part of the released fingerprint of the request."""
     endpoint = Endpoint("", "Send a draft decision for signature")
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
