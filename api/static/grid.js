@@ -87,12 +87,21 @@ async function reckon(form) {
   for (const [name, value] of [...typed]) if (value instanceof File) typed.delete(name);
   const answer = await fetch(form.dataset.sum, { method: "POST", body: typed });
   if (!answer.ok) return;
-  const { total, faults } = await answer.json();
-  form.querySelector("output").value = total;
+  const { faults, ...results } = await answer.json();
+  for (const output of form.querySelectorAll("output")) output.value = results[output.name || "total"];
   for (const field of form.querySelectorAll(`table :is(${FIELDS})`)) {
     const wrong = faults[field.name] ?? "";
     field.ariaInvalid = wrong ? "true" : null;
     field.title = wrong;
+    if (!wrong) cell(field).querySelector("small.late")?.remove();
+  }
+}
+
+// A reason is asked for once something is typed into the cells whose names begin with its data-explains.
+function showReasons(form) {
+  for (const part of form.querySelectorAll("[data-explains]")) {
+    const cells = form.querySelectorAll(`[name^="${CSS.escape(part.dataset.explains)}"]`);
+    part.hidden = ![...cells, part.querySelector("input")].some((field) => field.value);
   }
 }
 
@@ -101,7 +110,9 @@ for (const form of document.querySelectorAll("form[data-sum]")) {
   const table = form.querySelector("table");
   table.addEventListener("keydown", move);
   table.addEventListener("paste", paste);
+  showReasons(form);
   form.addEventListener("input", () => {
+    showReasons(form);
     clearTimeout(later);
     later = setTimeout(reckon, 300, form);
   });

@@ -5,6 +5,7 @@ The domain passes plain values, and only this package formats them. A placeholde
     `{until:time}`, `{since:day}`: an ISO time (in Vietnam time) or date.
     `{until:clock}`, `{now:full_day}`: the same with the day of the week.
     `{vnd:amount}`, `{multiple:number}`, `{threshold:share}`: money, a decimal, a share.
+    `{changes:scores}`: an audit fact with scores in it.
     `{count:item|items}`: a count with the singular or plural.
     `{source:cited}`: a legal citation.
     `{name:inside}`: a name in the middle of a sentence.
@@ -22,6 +23,7 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Any
 
+from suyton.domain.text.written_points import format_stored_scores
 from suyton.wording.locale_formats import (
     Language,
     format_date_with_weekday,
@@ -120,6 +122,8 @@ class _MessageFormatter(string.Formatter):
             return small if self._language == "vi" else str(value)
         if vocabulary == "retold":
             return self._translate_stored_reason(str(value))
+        if vocabulary == "scores":
+            return format_stored_scores(str(value), lambda score: format_local_number(score, self._language))
         if vocabulary == "cited":
             return self._citation_phrase_pattern.sub(
                 lambda found: self._terms[f"{_CITATION_KEY_PREFIX}{found[0]}"], str(value)

@@ -10,7 +10,7 @@ from suyton.domain.movement.movement import JoinMovement, ReviewMovement
 from suyton.domain.nomination.incidents import CancellationGround, HoldCause, RefusalGround
 from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
 from suyton.domain.openings import Cancellation, Convening, Correction
-from suyton.domain.request import Request
+from suyton.domain.request import Request, get_request_name
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
 from suyton.domain.round.score_table import Check, Criterion, CriterionKind, FinalSheet, SheetLine
@@ -42,6 +42,12 @@ Asked = tuple[str, str, dict[str, Any], Request[Any]]
 """Login, the case's page, what is typed into the form of the request's name, and the request."""
 
 # fmt: off
+
+def get_form_name(request):
+    """Return the name of the form that sends a request. One form adopts both totals and sheets."""
+    return "adopt_scores" if isinstance(request, AdoptSheets) else get_request_name(type(request))
+
+
 FORMS: list[Asked] = [
     ("ban-dan-toc", f"/rounds/{ROUND}", {"unit_id": "ban-dan-toc", "score": "95"},
      SubmitSelfScore(ME, "ban-dan-toc", Decimal(95))),
@@ -83,10 +89,10 @@ FORMS: list[Asked] = [
      {"checker:thanh-tra": "so-tu-phap", "checker:so-tu-phap": "", "checker:van-phong": ""},
      AssignChecks(ME, (Check("thanh-tra", "so-tu-phap"),))),
     ("van-phong", f"/rounds/{BY_TABLE}/scores?missing=1",
-     {"pick:so-tu-phap:I.2": "other", "points:so-tu-phap:I.2": "19", "reason:so-tu-phap:I.2": "Hội nghị trừ"},
+     {"points:so-tu-phap:I.2": "19", "reason:so-tu-phap": "Hội nghị trừ"},
      AdoptSheets(ME, 1, (
          FinalSheet("thanh-tra"),
-         FinalSheet("so-tu-phap", (SheetLine("I.2", Decimal(19), "Hội nghị trừ"),))))),
+         FinalSheet("so-tu-phap", (SheetLine("I.2", Decimal(19), "Hội nghị trừ"),), "Hội nghị trừ")))),
 
     ("pho-khoi", f"/nominations/{FLAG}", {"reason": "Thiếu", "to_bring": ["submission_letter"]},
      ReturnForSupplement(ME, "Thiếu", to_bring=("submission_letter",))),

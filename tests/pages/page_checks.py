@@ -43,7 +43,7 @@ PAGES = {
         "/links",
         "/receipts",
     ),
-    "pho-khoi": ("/rounds/2024.vhxh", "/rounds/2024.vhxh/scores"),
+    "pho-khoi": ("/rounds/2024.vhxh", "/rounds/2024.vhxh/scores", "/rounds/2024.vhxh/scores?missing=1"),
     "van-phong": (
         "/rounds/2023.noi-chinh/scores",
         "/rounds/2023.noi-chinh/sheets/van-phong",

@@ -33,7 +33,7 @@ from tests.factories.act_samples import PATH_VALUES, WORKFLOW_NOUNS, list_acts, 
 from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
 from tests.pages.filling import create_populated_province
-from tests.pages.form_requests import FORMS
+from tests.pages.form_requests import FORMS, get_form_name
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_postgresql
@@ -123,7 +123,7 @@ def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> 
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORMS if one[2]])
 async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
-    form = (await open_as(visitor, login, page)).form(get_request_name(type(asked)))
+    form = (await open_as(visitor, login, page)).form(get_form_name(asked))
     for hostile in (*TEXTS, *TIMES, *POINTS):
         sent = hostile.encode(errors="surrogatepass")
         answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": make_unique_key()})

@@ -11,11 +11,10 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import DeadlineInPast, ReasonMissing
 from suyton.domain.nomination.requests import Withdraw
-from suyton.domain.request import get_request_name
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import FinalScore
 from tests.fixtures.province import PASSWORD
-from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
+from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC, get_form_name
 from tests.pages.page_reading import (
     FormRead,
     open_page,
@@ -159,9 +158,7 @@ async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(clerk):
 
 async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(clerk, recorded, populated):
     form = (await open_as(clerk, "pho-khoi", f"/rounds/{ROUND}/scores?missing=1")).form("adopt_scores")
-    taken_up = await clerk.post(f"/rounds/{ROUND}/places", data={"more": "so-y-te:", "act": "adopt_scores"})
-    assert "pick:so-y-te:" in read_page(taken_up.text).form("adopt_scores").fields
-    typed = {"pick:so-y-te:": "other", "points:so-y-te:": "96,5", "reason:so-y-te:": "Bổ sung"}
+    typed = {"points:so-y-te:": "96,5", "reason:so-y-te": "Bổ sung"}
     await send(clerk, form, typed | {"remark": "Hội nghị"})
     finals = (FinalScore("so-van-hoa", Decimal(98)), FinalScore("so-y-te", Decimal("96.5"), "Bổ sung"))
     assert recorded.last == (ROUND, AdoptScores(populated.actor("pho-khoi"), finals, "Hội nghị"))
@@ -227,7 +224,7 @@ async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(c
 
 @pytest.mark.parametrize(("login", "page", "typed", "request_"), FORMS)
 async def test_each_form_asks_its_request(clerk, recorded, populated, login, page, typed, request_):
-    form = (await open_as(clerk, login, page)).form(get_request_name(type(request_)))
+    form = (await open_as(clerk, login, page)).form(get_form_name(request_))
     answer = await send(clerk, form, typed)
     assert answer.status_code == 303, answer.text
     assert recorded.last == (page.split("/")[2], replace(request_, actor=populated.actor(login)))

@@ -32,6 +32,8 @@ class CandidateProfile:
     place: int = 0
     distinction: str = ""
     """A suffix for the name, such as `` (1985)``, if a namesake has the same details."""
+    has_own_citation: bool = False
+    """Whether the citation is the unit's own or names an achievement. The standard one tells a voter nothing."""
 
 
 def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
@@ -61,7 +63,15 @@ def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary
     bloc_name = round_.bloc_name if round_ else ""
     place, score = find_rank_and_score(case, round_)
     name = _format_nominee_and_affiliation(case, bloc_name)
-    return CandidateProfile(summary, *name, case.particulars.state_order, bloc_name, score, place)
+    return CandidateProfile(
+        summary,
+        *name,
+        case.particulars.state_order,
+        bloc_name,
+        score,
+        place,
+        has_own_citation=bool(case.merit or case.achievement_name),
+    )
 
 
 def find_rank_and_score(case: Nomination, round_: BlocRound | None) -> tuple[int, Decimal | None]:

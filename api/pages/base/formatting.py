@@ -20,10 +20,13 @@ from suyton.adapters.persistence.decisions.queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
+    ABOVE_CHECK_FACT,
+    CORRECTED_SCORES_FACT,
     INHERITED_FROM_FACT,
     INPUT_HASH_FACT,
     OPEN_DOSSIERS_FACT,
     UNMET_CONDITIONS_FACT,
+    UNRANKED_FACT,
     Entry,
     SealedEntry,
 )
@@ -43,6 +46,7 @@ from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
+from suyton.domain.text.written_points import format_stored_scores
 from suyton.domain.undo_links import LinkedAct, UndoLinks
 from suyton.domain.yearly_table import TableLine, YearlyTable
 from suyton.ports import Notice
@@ -411,6 +415,8 @@ class PageFormatter:
             return say(value)
         if (opinion := _OPINION_FACT_PATTERN.fullmatch(name)) and opinion[2] != "remark":
             return "; ".join(self.resolve_id_to_name(one) for one in value.split(", "))
+        if name in {CORRECTED_SCORES_FACT, ABOVE_CHECK_FACT, UNRANKED_FACT} or "criterion:" in name:
+            return format_stored_scores(value, self.format_number)
         if counted := _VOTE_COUNT_PATTERN.fullmatch(value):
             return f"{counted[1]}, {self.get_label('result', counted[2])}"
         return self._find_first_label(FACT_VOCABULARIES, value) or self.resolve_id_to_name(value)

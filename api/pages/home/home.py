@@ -23,7 +23,7 @@ from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, p
 from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
 from api.pages.history.answers import Topic, load_log_status
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
-from api.pages.rounds.rounds import find_case_rulebook, list_own_member_units
+from api.pages.rounds.rounds import describe_missing_scores, find_case_rulebook, find_next_step, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.explanations import judge_eligibility_for_reader
@@ -49,10 +49,9 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
-from suyton.domain.round.scores import count_scores_awaited, count_unchecked_scores, is_adoption_due
+from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
-from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc
 
 router = APIRouter(route_class=SnapshotRoute)
@@ -279,13 +278,15 @@ def _render_unit_home(ctx: PageContext) -> Response:
     honoured = NominationFilter(unit_ids=units, stages=STAGES_BY_STATION["honoured"], visible_to=ctx.visibility)
     rounds = _list_own_open_rounds(ctx)
     cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
-    led = [(one, _find_next_leader_task(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
+    led = [(one, find_next_step(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
+    # A round's next step stands for its task, and for the adoption that waits behind it.
+    named = {(one.chain, act) for one, step in led for act in (step and step.act, RoundAct.ADOPT_SCORES)}
     missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
-    # DossierReturn a dossier no longer helps once the bloc votes without it.
+    # Mending a dossier no longer helps once the bloc votes without it.
     waiting = [
         one
         for one in list_user_todos(ctx)
-        if one.task not in {task for _, task in led} and one.task.subject not in missed
+        if (one.task.subject, one.task.act) not in named and one.task.subject not in missed
     ]
     alike = _collapse_similar_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
@@ -297,8 +298,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         led=led,
         missed=missed,
         open_round_ids={one.id for one in rounds},
-        scores_awaited={one.id: count_scores_awaited(one, ctx.now) for one, _ in led},
-        unchecked={one.id: 0 if is_adoption_due(one, ctx.now) else count_unchecked_scores(one) for one, _ in led},
+        notes={one.id: describe_missing_scores(ctx, one) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
         cases=alike[:MOST_SHOWN],
@@ -343,11 +343,6 @@ def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
 def _is_round_leader(ctx: PageContext, round_: BlocRound) -> bool:
     scope = build_bloc_year_scope(round_.bloc_id, round_.year)
     return any(ctx.actor.holds(role, scope, ctx.now) for role in BLOC_ROLES)
-
-
-def _find_next_leader_task(ctx: PageContext, round_: BlocRound) -> Task | None:
-    own = (one for one in ctx.user_tasks if one.subject == round_.chain and one.role in BLOC_ROLES)
-    return next(own, None)
 
 
 def _can_propose_in_round(ctx: PageContext, round_: BlocRound) -> bool:

@@ -75,8 +75,8 @@ def parse_editor_rows(form: Form) -> list[TypedCriterion]:
     return [row for row in rows if not row.is_blank]
 
 
-def read_submitted_criteria(ctx: PageContext, form: Form) -> TypedScoreTable:
-    """Read the uploaded file if any, else the editor's rows and then pasted rows; raise FormError if invalid."""
+def read_submitted_criteria(ctx: PageContext, round_id: str, form: Form) -> TypedScoreTable:
+    """Read the uploaded or pasted table if any, else the editor's rows and then pasted rows. Raises FormError."""
     try:
         for _, upload in form.uploads_with_paper_kind:
             return read_criteria(upload.file)
@@ -84,6 +84,10 @@ def read_submitted_criteria(ctx: PageContext, form: Form) -> TypedScoreTable:
     except FileUnusable as error:
         cause = ctx.say(f"cell_fault.{error.code}", **error.facts)
         raise FormError("table_unreadable", cause=cause) from None
+    round_ = ctx.get_visible_round(round_id)
+    rulebook = rounds.find_case_rulebook(ctx, round_)
+    if rulebook and _sum_maximum_points(ctx, pasted.rows) >= rulebook.get_score_maximum(round_.bloc_id):
+        return pasted
     return replace(pasted, rows=(*parse_editor_rows(form), *pasted.rows))
 
 
@@ -183,7 +187,7 @@ def _apply_row_edit_and_render(ctx: PageContext, round_id: str, form: Form) -> R
     action, _, index = form.get_text("row").partition(":")
     position = parse_count_or_none(index)
     try:
-        submitted = read_submitted_criteria(ctx, form)
+        submitted = read_submitted_criteria(ctx, round_id, form)
     except FormError as error:
         ctx.refusal = ctx.build_refused_form(form, error)
         return render_score_table_editor(ctx, round_id)
@@ -198,12 +202,12 @@ def _apply_row_edit_and_render(ctx: PageContext, round_id: str, form: Form) -> R
 
 
 @router.post("")
-@form_route(render_score_table_editor, "/rounds/{round_id}/score-table")
+@form_route(render_score_table_editor, "/rounds/{round_id}")
 async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     if form.get_text("paper:criteria_list"):  # this button submits only the file's name
         raise FormError("table_unread")
     kinds = _map_criterion_kinds_by_label(ctx)
-    read = await run_in_threadpool(read_submitted_criteria, ctx, form)
+    read = await run_in_threadpool(read_submitted_criteria, ctx, round_id, form)
     criteria = tuple(parse_criterion_row(row, kinds) for row in read.rows)
     check_criterion_codes_unique(criteria)
     bonus = parse_score(form.get_text("bonus_maximum") or "0")

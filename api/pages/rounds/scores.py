@@ -1,44 +1,39 @@
-"""A round's score grid (criteria by units, or one row of totals without a score table), and its adoption."""
+"""A round's score grid (criteria by units, or one row of totals without a score table), and who cross-checks whom."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 from itertools import groupby
 
 from fastapi import APIRouter
-from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, parse_criterion_points
+from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds import rounds
-from api.pages.rounds.leading_places import list_top_rank_awards
-from api.pages.rounds.open_dossiers import list_round_nominations
-from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import SnapshotRoute
-from suyton.domain.round.ballot import may_adopt_scores
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundAct, RoundStage
-from suyton.domain.round.requests import AdoptScores, AssignChecks, suggest_cross_checkers
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.round.requests import AssignChecks, suggest_cross_checkers
 from suyton.domain.round.score_table import (
+    MAX_SCORE_DECIMALS,
     Check,
     Criterion,
-    FinalScore,
-    FinalSheet,
+    Dispute,
     ScoreLine,
+    ScoreTable,
     SheetKind,
     SheetLine,
     compute_unit_ranks,
 )
-from suyton.domain.round.scores import TOTAL_CRITERION_CODE, count_scores_awaited
-from suyton.domain.round.sheets import AdoptSheets
+from suyton.domain.round.scores import TOTAL_CRITERION_CODE
 
 router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 
-PICK, POINTS, REASON = "pick:", "points:", "reason:"
-"""Prefixes of a cell's form fields: whose score to adopt, or other points, and the reason."""
+POINTS, REASON = "points:", "reason:"
+"""Prefixes of the form fields for points and for the reason of a change."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +49,10 @@ class ScoreCell:
     @property
     def form_key(self) -> str:
         return f"{self.unit.unit_id}:{self.criterion.code}"
+
+    @property
+    def disputes(self) -> list[Dispute]:
+        return [one for one in self.unit.disputes if one.criterion in ("", self.criterion.code)]
 
     @cached_property
     def entered_scores(self) -> tuple[SheetLine, ...]:
@@ -82,6 +81,8 @@ class CriterionRow:
 class ScoreGrid:
     """All scores of a round, with the units ordered by rank."""
 
+    table: ScoreTable
+    """The bloc's table, or else one whose only criterion is the total."""
     units: tuple[ScoreLine, ...]
     places: Mapping[str, int]
     rows: tuple[CriterionRow, ...]
@@ -90,17 +91,13 @@ class ScoreGrid:
     def rows_by_group(self) -> list[tuple[str, list[CriterionRow]]]:
         return [(name, [*rows]) for name, rows in groupby(self.rows, lambda row: row.criterion.group)]
 
-    @property
-    def cells_by_key(self) -> dict[str, ScoreCell]:
-        return {cell.form_key: cell for row in self.rows for cell in row.cells}
-
     def list_unit_cells(self, line: ScoreLine) -> list[ScoreCell]:
-        return [row.cells[self.units.index(line)] for row in self.rows]
+        column = self.units.index(line)
+        return [row.cells[column] for row in self.rows]
 
     @property
     def differing_cells(self) -> list[ScoreCell]:
-        found = (cell for cell in self.cells_by_key.values() if cell.has_differing_scores)
-        return sorted(found, key=lambda cell: self.units.index(cell.unit))
+        return [cell for line in self.units for cell in self.list_unit_cells(line) if cell.has_differing_scores]
 
 
 SheetLinesByUnit = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
@@ -108,7 +105,7 @@ SheetLinesByUnit = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
 
 
 def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
-    criteria = round_.table.criteria if round_.table else (_build_single_total_criterion(ctx, round_),)
+    table = round_.table or _build_total_only_table(ctx, round_)
     sheets, ranks_by_unit = _load_sheet_lines(ctx, round_), compute_unit_ranks(round_.scores)
     units = sorted(round_.scores, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
 
@@ -116,14 +113,15 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
         found = (sheets.get((line.unit_id, kind), {}).get(criterion.code) for kind in SheetKind)
         return ScoreCell(line, criterion, *found)
 
-    rows = (CriterionRow(one, tuple(build_cell(line, one) for line in units)) for one in criteria)
-    return ScoreGrid(tuple(units), ranks_by_unit, tuple(rows))
+    rows = (CriterionRow(one, tuple(build_cell(line, one) for line in units)) for one in table.criteria)
+    return ScoreGrid(table, tuple(units), ranks_by_unit, tuple(rows))
 
 
-def _build_single_total_criterion(ctx: PageContext, round_: BlocRound) -> Criterion:
+def _build_total_only_table(ctx: PageContext, round_: BlocRound) -> ScoreTable:
     rulebook = rounds.find_case_rulebook(ctx, round_)
     maximum = Decimal(rulebook.get_score_maximum(round_.bloc_id)) if rulebook else Decimal(0)
-    return Criterion(TOTAL_CRITERION_CODE, ctx.say("page.scores.one_total"), maximum=maximum)
+    total = Criterion(TOTAL_CRITERION_CODE, ctx.say("page.scores.one_total"), maximum=maximum)
+    return ScoreTable((total,), MAX_SCORE_DECIMALS)
 
 
 def _load_sheet_lines(ctx: PageContext, round_: BlocRound) -> SheetLinesByUnit:
@@ -142,130 +140,6 @@ def _load_sheet_lines(ctx: PageContext, round_: BlocRound) -> SheetLinesByUnit:
     return {(one.unit_id, one.kind): {line.code: line for line in one.lines} for one in score_sheets}
 
 
-@router.get("/scores")
-def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Response:
-    """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
-    if not wall:
-        return _render_score_grid(ctx, round_id)
-    round_ = ctx.get_visible_round(round_id)
-    return ctx.render_page(
-        "round/wall.html", round=round_, grid=build_score_grid(ctx, round_), refresh=PROJECTOR_REFRESH_SECONDS
-    )
-
-
-PROJECTOR_REFRESH_SECONDS = 15
-
-
-def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
-    round_ = ctx.get_visible_round(round_id)
-    grid, head = build_score_grid(ctx, round_), rounds.build_round_header_variables(ctx, round_)
-    rulebook, corrects = rounds.find_case_rulebook(ctx, round_), round_.stage is not RoundStage.SCORING
-    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(round_, list_round_nominations(ctx, round_))
-    awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
-    # While scores are awaited, and once they are adopted, only whoever asks for the form gets it.
-    is_asked_for = bool({"missing", "correct"} & {*ctx.query_params}) or ctx.request.method == "POST"
-    may_adopt = is_adopter and (is_asked_for or not (awaited or corrects))
-    return ctx.render_page(
-        "round/scores.html",
-        **head,
-        grid=grid,
-        rulebook=rulebook,
-        awards_of_leaders=list_top_rank_awards(ctx, round_),
-        may_adopt=may_adopt,
-        corrects=is_adopter and corrects,
-        raised=[] if corrects else [line for line in round_.scores if line.is_raised_since_check],
-        scores_awaited=awaited,
-        adoption_notes=[*rounds.list_adoption_notes(ctx, round_)] if is_adopter else [],
-        places=_list_cells_to_decide(round_, grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
-    )
-
-
-def _list_cells_to_decide(round_: BlocRound, grid: ScoreGrid, form: Form) -> list[ScoreCell]:
-    """List the score cells for the adoption form: those whose scores differ, and those that the user added.
-
-    When the scores of a round without a score table are being corrected, list all cells.
-    """
-    if round_.stage is not RoundStage.SCORING and round_.table is None:
-        return [*grid.cells_by_key.values()]
-    keys = (*form.get_fields_with_prefix(PICK), form.get_text("more"))
-    cells, listed = grid.cells_by_key, grid.differing_cells
-    return [*listed, *(cells[key] for key in dict.fromkeys(keys) if key in cells and cells[key] not in listed)]
-
-
-@router.get("/adoption")
-@router.get("/sheet-adoption")
-@router.get("/places")
-def redirect_to_scores(round_id: str, ctx: SignedIn) -> Response:
-    """Redirect former URLs to the form that adopts the scores."""
-    return ctx.redirect_with_receipt(f"/rounds/{round_id}/scores#decide")
-
-
-@router.post("/places")
-async def add_cell_to_adoption_form(round_id: str, ctx: SignedIn) -> Response:
-    async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
-        ctx.refusal = RedisplayedForm("", Form(fields), 200)
-        return await run_in_threadpool(_render_score_grid, ctx, round_id)
-
-
-@router.post("/adoption")
-@form_route(_render_score_grid, "/rounds/{round_id}")
-async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    round_ = await run_in_threadpool(ctx.get_visible_round, round_id)
-    grid = await run_in_threadpool(build_score_grid, ctx, round_)
-    changes, remark = list(_parse_score_changes(form, grid)), form.get_text("remark")
-    # The form says what it was for, so that a first adoption which is sent again stays the same request.
-    corrects = bool(form.get_text("corrects"))
-    needs_reason = corrects or any(line.is_raised_since_check for line in round_.scores)
-    reason = form.require_text("reason") if needs_reason else ""
-    lines = [line for line in round_.scores if not corrects or any(unit == line.unit_id for unit, _ in changes)]
-    request = (
-        AdoptSheets(
-            ctx.actor,
-            form.parse_whole_number("table_version"),
-            _build_final_sheets(lines, changes),
-            remark,
-            reason=reason,
-        )
-        if round_.table
-        else AdoptScores(ctx.actor, _build_final_totals(lines, changes), remark, reason=reason)
-    )
-    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
-
-
-def _parse_score_changes(form: Form, grid: ScoreGrid) -> Iterator[tuple[str, SheetLine]]:
-    """Yield unit id and sheet line for each cell that the form changes. Raises FormError."""
-    cells, reasons = grid.cells_by_key, form.get_fields_with_prefix(REASON)
-    for key, pick in form.get_fields_with_prefix(PICK).items():
-        cell = cells.get(key)
-        if cell is None or pick == "none":
-            continue
-        picked = {"own": cell.own, "cross": cell.cross, "final": cell.final}.get(pick)
-        label = cell.criterion.code or cell.unit.unit_name
-        points = picked.points if picked else parse_criterion_points(form.get_text(POINTS + key), label)
-        standing = cell.final if form.get_text("corrects") else cell.cross or cell.own
-        if standing is None or points != standing.points:
-            line = SheetLine(cell.criterion.code, points, reasons.get(key, ""))
-            yield cell.unit.unit_id, line
-
-
-ScoreChanges = Sequence[tuple[str, SheetLine]]
-
-
-def _build_final_sheets(lines: Sequence[ScoreLine], changes: ScoreChanges) -> tuple[FinalSheet, ...]:
-    """Build each unit's final sheet from the changes; a unit that submitted no sheet gets no score."""
-    return tuple(
-        FinalSheet(line.unit_id, tuple(one for unit, one in changes if unit == line.unit_id))
-        for line in lines
-        if line.self_sheet is not None
-    )
-
-
-def _build_final_totals(lines: Sequence[ScoreLine], changes: ScoreChanges) -> tuple[FinalScore, ...]:
-    latest = {line.unit_id: FinalScore(line.unit_id, line.latest) for line in lines if line.latest is not None}
-    changed = {unit: FinalScore(unit, one.points, one.reason) for unit, one in changes}
-    return tuple((latest | changed).values())
-
-
 # --- cross-check assignments ---
 
 
@@ -282,7 +156,7 @@ def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/checks")
-@form_route(show_cross_check_assignments, "/rounds/{round_id}/checks")
+@form_route(show_cross_check_assignments, "/rounds/{round_id}")
 async def assign_cross_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
     chosen = form.get_fields_with_prefix("checker:")

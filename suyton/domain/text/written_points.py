@@ -1,11 +1,13 @@
-"""Reads a number of points as people type it."""
+"""Reads a number of points as people type it, and rewrites those that the audit log has stored."""
 
 import re
+from collections.abc import Callable
 from decimal import Decimal
 
 _THOUSANDS = re.compile(r"([+-]?[1-9])(?:\.(\d\d0|\d{3}(?=,))|,(000))(,\d+)?")
 """Nobody ends a decimal fraction with a zero in its third place, so “1.000” and “1.050” are thousands."""
 _NUMBER = re.compile(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})")
+_STORED_SCORE = re.compile(r"\d+\.\d+(?= → )|(?<=→ )\d+\.\d+|(?<=: )\d+\.\d+(?=;|$)")
 
 
 def parse_points(text: str) -> Decimal | None:
@@ -15,3 +17,8 @@ def parse_points(text: str) -> Decimal | None:
         written = "".join(thousands.groups(""))
     written = written.replace(",", ".")
     return Decimal(written) if _NUMBER.fullmatch(written) else None
+
+
+def format_stored_scores(text: str, format_number: Callable[[Decimal], str]) -> str:
+    """Format the scores in an audit fact such as `Unit: 95.5 → 96.0` or `Unit: 95.5`, for a reader's language."""
+    return _STORED_SCORE.sub(lambda found: format_number(Decimal(found[0]).normalize()), text)

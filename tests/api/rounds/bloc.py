@@ -26,10 +26,10 @@ class Bloc:
         self.province, self.office, self.path = province, province.office, path
 
     @classmethod
-    async def open_round(cls, province):
+    async def open_round(cls, province, days=1):
         year = get_this_year()
         await province.office.do(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
-        opening = {"bloc_id": BLOC, "year": year, "scores_due_at": format_days_ahead(1)}
+        opening = {"bloc_id": BLOC, "year": year, "scores_due_at": format_days_ahead(days)}
         return cls(province, "/rounds/" + await (await province.sign_in(LEADER)).open_case("/rounds", opening))
 
     async def read(self):

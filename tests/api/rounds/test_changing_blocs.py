@@ -159,9 +159,9 @@ async def test_the_pages_correct_one_score_and_change_the_deputy(bloc, own_provi
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
     browser = own_province.client
-    assert f"{bloc.path}/scores?correct=1#decide" in (await open_as(browser, LEADER, bloc.path)).links
+    assert f"{bloc.path}/scores?correct=1" in (await open_as(browser, LEADER, bloc.path)).links
     form = (await open_page(browser, f"{bloc.path}/scores?correct=1")).form("adopt_scores")
-    typed = {f"pick:{UNIT}:": "other", f"points:{UNIT}:": "98"} | WHY
+    typed = {f"points:{UNIT}:": "98", f"reason:{UNIT}": "Cộng nhầm"}
     assert (await browser.post(form.action, data=form.untouched | typed)).status_code == 303
     form = (await open_as(browser, STANDING_BODY, bloc.path)).form("change_members")
     assert (await browser.post(form.action, data=form.untouched | {"deputy_unit_id": UNIT} | WHY)).status_code == 303

@@ -62,3 +62,16 @@ async def test_the_score_table_grows_by_what_is_pasted(page):
     await expect(rows).to_have_count(before + 2)  # and a blank one to go on in
     added = rows.nth(before - 1).locator("select")
     await expect(added).to_have_value("deduction")
+
+
+async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types_and_keeps_a_draft(page):
+    await page.goto(f"/rounds/{BY_TABLE}/scores?missing=1")
+    reason, first = page.locator(f'[name="reason:{AWAITED}"]'), page.locator(f'[name="points:{AWAITED}:I.1"]')
+    await expect(reason).to_be_hidden()
+    await first.evaluate(PASTE, "60\n20\n19,5\n")
+    await expect(page.locator(f'tfoot [name="total:{AWAITED}"]')).to_have_text("99,5")
+    await expect(page.locator(f'[name="rank:{AWAITED}"]')).to_have_text("1")
+    await reason.fill("Hội nghị chấm")
+    await reason.press("Enter")  # saves, and does not adopt
+    await expect(page).to_have_url(f"/rounds/{BY_TABLE}/scores")
+    await expect(first).to_have_value("60")

@@ -26,7 +26,7 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
         assert expected in text, expected
     entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
     assert "tiêu chí I.1" in entry
-    assert "58 → 57.5: Một chỉ tiêu chậm" in entry.replace("58.0", "58")
+    assert "58 → 57,5: Một chỉ tiêu chậm" in entry
 
 
 async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
@@ -50,12 +50,11 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
     await sign_in(visitor, LEADER)
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
-        assert answer.headers["location"] == f"/rounds/{ROUND}/scores#decide"
+        assert answer.headers["location"] == f"/rounds/{ROUND}/scores"
     page = await open_page(visitor, f"/rounds/{ROUND}/scores?missing=1")
     assert "Một chỉ tiêu chậm" in page.text
-    form = page.form("adopt_sheets")
+    form = page.form("adopt_scores")
     assert form.value("table_version") == "1"
-    assert form.value(f"pick:{CHECKED}:I.1") == "cross", "what stands unless the hall says otherwise"
 
 
 async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
@@ -136,15 +135,15 @@ async def test_the_leaders_links_are_in_the_order_of_the_work(visitor):
 
 async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
     home = await open_as(visitor, "pho-khoi", "/tasks")
-    assert "/rounds/2024.vhxh/scores#decide" not in home.links
-    assert "đơn vị còn lại đã tự chấm" in home.words
+    assert "/rounds/2024.vhxh/scores" not in home.links
+    assert "đơn vị tự chấm, đến" in home.words
 
 
 async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visitor):
     page = await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")
-    assert ("adopt_sheets" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
+    assert ("adopt_scores" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
     (link,) = (one for one in page.links if "missing=" in one)
-    assert "adopt_sheets" in (await open_page(visitor, link)).acts
+    assert "adopt_scores" in (await open_page(visitor, link)).acts
 
 
 async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
@@ -152,3 +151,10 @@ async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
     typed = {"csrf": form.value("csrf"), "act": "adopt_score_table", "bonus_maximum": "0"}
     answer = await visitor.post(f"{form.action}/rows", data=typed | {"pasted": "Nhiệm vụ\t100\nMô hình mới\t+7"})
     assert read_page(answer.text).form("adopt_score_table").value("bonus_maximum") == "7"
+
+
+@pytest.mark.parametrize(("maximum", "first"), [(100, "Nhiệm vụ mới"), (40, "Nhiệm vụ chuyên môn")])
+async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visitor, maximum, first):
+    form = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/score-table")).form("adopt_score_table")
+    answer = await visitor.post(f"{form.action}/rows", data=form.untouched | {"pasted": f"Nhiệm vụ mới\t{maximum}"})
+    assert read_page(answer.text).form("adopt_score_table").value("name:0") == first

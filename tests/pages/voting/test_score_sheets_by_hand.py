@@ -51,6 +51,7 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.page.get_by_role("button", name="Đọc vào bảng").click()
         await leader.page.get_by_text("Bỏ qua dòng tổng cộng").wait_for()
         await leader.do("adopt_score_table", {"bonus_maximum": "5"})
+        await leader.open(f"/rounds/{ROUND}/score-table")
         await leader.assert_sees("Bản 1.")
         assert await leader.page.locator('[name="name:0"]').input_value() == "Nhiệm vụ chuyên môn"
 
@@ -117,12 +118,8 @@ async def adopt(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, LEADER) as leader:
         await leader.open(f"/rounds/{ROUND}")
         await leader.follow("Chốt điểm")
-        place = f"{UNIT}:I.2"
-        await leader.page.get_by_label("Chọn thêm một chỗ").select_option(place)
-        await leader.page.get_by_role("button", name="Thêm vào danh sách").click()
-        change = {f"pick:{place}": "other", f"points:{place}": "39"}
-        form = leader.page.locator("form#adopt_sheets")
-        await leader.send(form, change | {f"reason:{place}": "Hội nghị trừ nửa điểm"})
+        change = {f"points:{UNIT}:I.2": "39", f"reason:{UNIT}": "Hội nghị trừ nửa điểm"}
+        await leader.send(leader.page.locator("form#adopt_scores"), change)
         await leader.assert_sees("Đã thông qua điểm")
 
 

@@ -1,0 +1,229 @@
+"""The page of a round's scores, and the form in its grid that adopts or corrects them.
+
+A cell's field is empty until somebody types into it, and shows the standing points as its placeholder. So the form and
+its draft hold only what was typed, and cannot bring back points that a unit or a cross-check has replaced since.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from typing import Annotated
+
+from fastapi import APIRouter, Depends
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import JSONResponse, Response
+
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, FormError, FormErrors, read_posted_form
+from api.pages.rounds import rounds
+from api.pages.rounds.leading_places import list_top_rank_awards
+from api.pages.rounds.open_dossiers import list_round_nominations
+from api.pages.rounds.scores import POINTS, REASON, ScoreCell, ScoreGrid, build_score_grid
+from api.web.routing import SnapshotRoute
+from suyton.domain.audit import hash_canonical_json
+from suyton.domain.round import score_table
+from suyton.domain.round.ballot import may_adopt_scores
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.requests import AdoptScores
+from suyton.domain.round.score_table import ZERO, FinalScore, FinalSheet, KeptSheet, ScoreLine, SheetLine
+from suyton.domain.round.scores import count_scores_awaited, is_adoption_due, rank_units_with_tie_break
+from suyton.domain.round.sheets import AdoptSheets
+from suyton.domain.text.written_points import parse_points
+
+router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
+
+SHOWN = "shown:"
+"""The prefix of the hidden field with a hash of the points that the page showed for a unit."""
+PROJECTOR_REFRESH_SECONDS = 15
+
+
+@dataclass(frozen=True)
+class UnitColumn:
+    """One unit in the form: its standing points by criterion, and what was typed over them."""
+
+    unit: ScoreLine
+    standing: Mapping[str, Decimal]
+    typed: Mapping[str, Decimal]
+    reason: str
+    points: tuple[Decimal, ...]
+    """The points that would be adopted, in table order."""
+    total: Decimal | None
+    is_raised: bool
+    """Whether it would be adopted above a cross-check that the unit has voided by raising its self-score."""
+    faults: tuple[FormError, ...]
+
+    @property
+    def shown_hash(self) -> str:
+        return hash_canonical_json({code: str(points) for code, points in self.standing.items()})[:12]
+
+    @property
+    def needs_reason(self) -> bool:
+        return self.is_raised or not self.typed.items() <= self.standing.items()
+
+    @property
+    def final_sheet(self) -> FinalSheet:
+        why = "" if self.unit.latest is None else self.reason
+        lines = (SheetLine(code, points, why) for code, points in self.typed.items())
+        return FinalSheet(self.unit.unit_id, tuple(lines), self.reason)
+
+
+def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -> UnitColumn:
+    cells, reason = grid.list_unit_cells(unit), form.get_text(REASON + unit.unit_id)
+    standing = {
+        cell.criterion.code: line.points
+        for cell in cells
+        if (line := cell.final if corrects else cell.cross or cell.own)
+    }
+    texts = {cell.criterion.code: text for cell in cells if (text := form.get_text(POINTS + cell.form_key))}
+    typed = {code: read for code, text in texts.items() if (read := parse_points(text)) is not None}
+    merged = standing | typed
+    wrong = texts.keys() - typed.keys()
+    if merged or texts:
+        lines = [SheetLine(code, points) for code, points in merged.items()]
+        wrong |= {error.facts["criterion"] for error in score_table.find_sheet_errors(grid.table, lines)}
+    faults = [_build_cell_error(grid, cell, typed) for cell in cells if cell.criterion.code in wrong]
+    if reason and not texts and (corrects or not standing):
+        faults.append(FormError("reason_without_points", REASON + unit.unit_id))
+    points = tuple(merged.get(one.code, ZERO) for one in grid.table.criteria)
+    total = score_table.compute_total_score(grid.table, points) if merged else None
+    is_raised = not corrects and unit.is_raised_since_check and unit.is_above_check(total)
+    return UnitColumn(unit, standing, typed, reason, points, total, is_raised, tuple(faults))
+
+
+def _build_cell_error(grid: ScoreGrid, cell: ScoreCell, typed: Mapping[str, Decimal]) -> FormError:
+    maximum, points = cell.criterion.maximum, typed.get(cell.criterion.code)
+    if points is not None and 0 <= points <= maximum:
+        return FormError("cell_decimals", POINTS + cell.form_key, decimals=str(grid.table.decimals))
+    return FormError("cell_range", POINTS + cell.form_key, maximum=str(maximum))
+
+
+def _read_columns(form: Form, round_: BlocRound, grid: ScoreGrid, corrects: bool) -> dict[str, UnitColumn]:
+    return {unit.unit_id: _read_column(form, grid, unit, corrects) for unit in round_.scores}
+
+
+def _format_totals_and_ranks(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> dict[str, str]:
+    """Format each unit's total and rank as they would be adopted, by the name of their ``output`` element."""
+    lines = [
+        replace(one.unit, final_score=one.total, final_sheet=KeptSheet("", one.points), place=0)
+        for one in columns.values()
+    ]
+    if round_.table and (rulebook := rounds.find_case_rulebook(ctx, round_)):
+        ranks = rank_units_with_tie_break(lines, round_.table, rulebook)
+    else:
+        ranks = score_table.compute_unit_ranks(score_table.sort_by_adopted_score(lines))
+    totals = {f"total:{id_}": ctx.format_number(one.total) or "–" for id_, one in columns.items()}
+    return totals | {f"rank:{id_}": str(ranks.get(id_, "–")) for id_ in columns}
+
+
+def _build_form_url(round_id: str, corrects: bool) -> str:
+    return f"/rounds/{round_id}/scores" + ("?correct=1" if corrects else "")
+
+
+@router.get("/scores")
+def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Response:
+    """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
+    round_ = ctx.get_visible_round(round_id)
+    grid = build_score_grid(ctx, round_)
+    if wall:
+        return ctx.render_page("round/wall.html", round=round_, grid=grid, refresh=PROJECTOR_REFRESH_SECONDS)
+    head, corrects = rounds.build_round_header_variables(ctx, round_), round_.stage is not RoundStage.SCORING
+    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(round_, list_round_nominations(ctx, round_))
+    awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
+    ctx.form_draft_path = _build_form_url(round_id, corrects)
+    draft = ctx.restore_form_draft() if is_adopter and not ctx.refusal else None
+    # While scores are awaited, and once they are adopted, only whoever asks for the form or has begun it gets it.
+    is_asked_for = bool({"missing", "correct"} & {*ctx.query_params} or ctx.refusal or (draft and not corrects))
+    is_editing = is_adopter and (is_asked_for or not (awaited or corrects))
+    if is_editing:
+        ctx.refusal = ctx.refusal or draft
+    columns = _read_columns(ctx.submitted_form, round_, grid, corrects) if is_editing else {}
+    return ctx.render_page(
+        "round/scores.html",
+        **head,
+        grid=grid,
+        rulebook=rounds.find_case_rulebook(ctx, round_),
+        awards_of_leaders=list_top_rank_awards(ctx, round_),
+        is_adopter=is_adopter,
+        corrects=corrects,
+        columns=columns,
+        outputs=_format_totals_and_ranks(ctx, round_, columns),
+        scores_awaited=awaited,
+        is_due=corrects or is_adoption_due(round_, ctx.now),
+        adoption_note=rounds.describe_missing_scores(ctx, round_) if is_adopter else "",
+    )
+
+
+@router.get("/adoption")
+@router.get("/sheet-adoption")
+@router.get("/places")
+def redirect_to_scores(round_id: str, ctx: SignedIn) -> Response:
+    """Redirect former URLs, and a reload after a refusal, to the form."""
+    return ctx.redirect_with_receipt(_build_form_url(round_id, "correct" in ctx.query_params))
+
+
+@router.post("/scores/sum")
+async def preview_totals(round_id: str, ctx: SignedIn) -> Response:
+    return await run_in_threadpool(_build_totals_response, ctx, round_id, await read_posted_form(ctx.request))
+
+
+def _build_totals_response(ctx: PageContext, round_id: str, form: Form) -> Response:
+    round_ = ctx.get_visible_round(round_id)
+    columns = _read_columns(form, round_, build_score_grid(ctx, round_), round_.stage is not RoundStage.SCORING)
+    # A cell that is still blank is not an error yet.
+    faults = (fault for one in columns.values() for fault in one.faults if form.get_text(fault.field))
+    messages = {one.field: ctx.format_form_error(one) for one in faults}
+    return JSONResponse({**_format_totals_and_ranks(ctx, round_, columns), "faults": messages})
+
+
+def _set_draft_path(round_id: str, ctx: SignedIn, correct: str = "") -> PageContext:
+    ctx.form_draft_path = _build_form_url(round_id, bool(correct))
+    return ctx
+
+
+@router.post("/adoption")
+@form_route(show_score_grid, "/rounds/{round_id}")
+async def adopt_scores(
+    round_id: str, ctx: Annotated[PageContext, Depends(_set_draft_path)], form: Form, correct: str = ""
+) -> AnyReceipt:
+    """Adopt or correct the scores. The URL says which, so that an adoption that is sent again stays one."""
+    round_, corrects = await run_in_threadpool(ctx.get_visible_round, round_id), bool(correct)
+    columns = _read_columns(form, round_, await run_in_threadpool(build_score_grid, ctx, round_), corrects)
+    if faults := [*_find_form_errors(ctx, form, columns, corrects)]:
+        raise FormErrors(faults)
+    sent = [one for one in columns.values() if one.typed or (one.standing and not corrects)]
+    if corrects and not sent:
+        raise FormError("no_points_typed")
+    remark, reason = form.get_text("remark"), _join_reasons(sent) if corrects else ""
+    request: AdoptScores | AdoptSheets
+    if round_.table:
+        sheets = tuple(one.final_sheet for one in sent)
+        request = AdoptSheets(ctx.actor, form.parse_whole_number("table_version"), sheets, remark, reason=reason)
+    else:
+        totals = tuple(FinalScore(one.unit.unit_id, one.points[0], one.reason) for one in sent)
+        request = AdoptScores(ctx.actor, totals, remark, reason=reason)
+    if not corrects and round_.stage is RoundStage.SCORING:  # a sheet may arrive even now
+        request = replace(request, expected_revision=round_.revision)
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
+
+
+def _find_form_errors(
+    ctx: PageContext, form: Form, columns: Mapping[str, UnitColumn], corrects: bool
+) -> Iterator[FormError]:
+    # An adoption also adopts the cells that nobody typed into, so the user must have seen them. A correction does not.
+    current = {unit_id: one.shown_hash for unit_id, one in columns.items()}
+    if not corrects and (moved := dict(current.items() ^ form.get_fields_with_prefix(SHOWN).items())):
+        yield FormError("scores_moved", units="; ".join(sorted(map(ctx.name_lookup.get_unit_name, moved))))
+    for unit_id, one in columns.items():
+        yield from one.faults
+        if one.needs_reason and not one.reason:
+            yield FormError("unit_reason_missing", REASON + unit_id)
+
+
+def _join_reasons(columns: Sequence[UnitColumn]) -> str:
+    """Join the units' reasons into that of the whole correction, which its audit entry and the minutes show."""
+    reasons = {one.unit.unit_name: one.reason for one in columns if one.reason}
+    if len({*reasons.values()}) == 1:
+        return next(iter(reasons.values()))
+    return "; ".join(f"{name}: {reason}" for name, reason in reasons.items())

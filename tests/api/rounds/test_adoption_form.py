@@ -1,0 +1,133 @@
+"""The leader adopts and corrects scores in their grid, on a running service."""
+
+import re
+from decimal import Decimal
+
+import pytest
+
+from tests.api.callers import MERIT
+from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, UNIT
+from tests.api.rounds.bloc import Bloc
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import open_as
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
+
+CRITERIA = [{"code": "A", "name": "Nhiệm vụ", "maximum": "60"}, {"code": "B", "name": "Cải cách", "maximum": "40"}]
+SILENT_COLUMN = {f"points:{UNIT}:A": "59", f"points:{UNIT}:B": "39", f"reason:{UNIT}": "Hội nghị chấm"}
+
+
+async def send_sheet(bloc, unit_id, first="55.5"):
+    lines = [{"code": "A", "points": first}, {"code": "B", "points": "40"}]
+    await bloc.do("self-sheets", {"unit_id": unit_id, "table_version": 1, "lines": lines}, by=unit_id)
+
+
+@pytest.fixture
+async def scored(own_province, request):
+    """A round with a table, in which two units have 95.5 points and the third is silent."""
+    bloc = await Bloc.open_round(own_province, days=getattr(request, "param", 1))
+    await bloc.do("score-table", {"criteria": CRITERIA})
+    for unit_id in (LEADER, DEPUTY):
+        await send_sheet(bloc, unit_id)
+    return bloc
+
+
+async def open_form(bloc, query="?missing=1"):
+    return (await open_as(bloc.province.client, LEADER, f"{bloc.path}/scores{query}")).form("adopt_scores")
+
+
+async def submit(bloc, form, typed):
+    return await bloc.province.client.post(form.action, data=form.untouched | typed)
+
+
+async def read_finals(bloc):
+    lines = (await bloc.read())["scores"]
+    return {one["unit_id"]: (Decimal(one["final_score"]), one["place"]) for one in lines if one["final_score"]}
+
+
+@pytest.mark.parametrize(
+    ("scored", "note"), [(1, "chốt điểm trước hạn"), (5 / 86_400, "không được xếp hạng")], indirect=["scored"]
+)
+async def test_a_silent_units_column_is_adopted_before_and_after_the_deadline(scored, note):
+    form = await wait_until(lambda: open_form(scored), lambda found: note in found.text)
+    for _ in range(2):  # a double click
+        assert (await submit(scored, form, SILENT_COLUMN)).status_code == 303
+    assert await read_finals(scored) == {UNIT: (98, 1), LEADER: (95.5, 2), DEPUTY: (95.5, 2)}
+
+
+async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnamese_figures(scored):
+    await submit(scored, await open_form(scored), SILENT_COLUMN)
+    form = await open_form(scored, "?correct=1")
+    typed = {f"points:{DEPUTY}:A": "57", f"points:{DEPUTY}:B": "39", f"reason:{DEPUTY}": "Cộng nhầm"}
+    assert (await submit(scored, form, typed)).status_code == 303
+    assert await read_finals(scored) == {UNIT: (98, 1), DEPUTY: (96, 2), LEADER: (95.5, 3)}
+    await scored.propose(UNIT, MERIT)
+    await scored.open_ballot()
+    await scored.vote_yes(BLOC_UNITS)
+    minutes = " ".join((await scored.province.read_paper(scored.path, "bloc_minutes", "papers")).split())
+    assert "95,5 → 96; lý do: Cộng nhầm" in minutes
+    assert "95,5 → 96). Lý do: Cộng nhầm" in (await open_as(scored.province.client, DEPUTY, "/notices")).words
+
+
+async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_it_is_adopted(scored):
+    form = await open_form(scored)
+    await send_sheet(scored, DEPUTY, first="60")
+    refused = await submit(scored, form, SILENT_COLUMN)
+    assert (refused.status_code, await read_finals(scored)) == (422, {})
+    page = read_page(refused.text)
+    assert "đã thay đổi trong lúc trang đang mở" in page.words
+    assert (await submit(scored, page.form("adopt_scores"), {})).status_code == 303
+    assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
+
+
+async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(scored):
+    assert (await submit(scored, await open_form(scored), SILENT_COLUMN | {"review": "keep"})).status_code == 303
+    await send_sheet(scored, DEPUTY, first="60")
+    draft_link = f"{scored.path}/scores#adopt_scores"
+    assert draft_link in (await open_page(scored.province.client, "/tasks")).links
+    assert (await submit(scored, await open_form(scored, ""), {})).status_code == 303
+    assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
+    assert draft_link not in (await open_page(scored.province.client, "/tasks")).links
+
+
+async def read_main_buttons(bloc):
+    """Return the label of the main button on the leader's home page, and on the round's page."""
+    await open_as(bloc.province.client, LEADER, "/tasks")
+    pages = [(await bloc.province.client.get(url)).text for url in ("/tasks", bloc.path)]
+    pages = [one.partition('<div class="acts">')[0] for one in pages]  # each folded form has a button of its own
+    return [next(iter(re.findall(r'class="[^"]*\bmain\b[^"]*"[^>]*>([^<]+)<', one)), "") for one in pages]
+
+
+@pytest.mark.parametrize("has_table", [False, True])
+async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_table):
+    async def score(unit_id):
+        await (send_sheet(bloc, unit_id) if has_table else bloc.score({unit_id: 95.5}))
+
+    async def check(unit_id, by):
+        lines = [{"code": "A", "points": "55.5"}, {"code": "B", "points": "40"}]
+        act, body = (
+            ("sheet-checks", {"table_version": 1, "lines": lines}) if has_table else ("cross-checks", {"score": 95.5})
+        )
+        await bloc.do(act, body | {"unit_id": unit_id, "by_unit_id": by}, by=by)
+
+    async def assert_next(words):
+        home, round_ = await read_main_buttons(bloc)
+        assert (home, home.startswith(words), bool(home)) == (round_, True, bool(words))
+
+    if has_table:
+        await bloc.do("score-table", {"criteria": CRITERIA})
+    await assert_next("Tự chấm")
+    await score(LEADER)
+    await assert_next("")
+    await score(DEPUTY)
+    await score(UNIT)
+    await assert_next("Phân công")
+    pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
+    await bloc.do("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
+    await assert_next("Chấm chéo")
+    await check(DEPUTY, LEADER)
+    await assert_next("")
+    await check(UNIT, DEPUTY)
+    await check(LEADER, UNIT)
+    await assert_next("Chốt điểm")
