@@ -1,6 +1,7 @@
 """The page on which the count of a vote held on paper is entered, and confirmed by a second person."""
 
 from collections.abc import Sequence
+from datetime import timedelta
 from functools import partial
 from typing import Any
 
@@ -15,6 +16,7 @@ from api.pages.rounds.open_dossiers import (
     list_round_nominations,
     require_reason_to_skip_open_dossiers,
 )
+from api.services.queries.seats import load_council_of_vote
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
@@ -33,6 +35,8 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 
 router = APIRouter(route_class=SnapshotRoute)
+
+FORMER_MEMBERS_LISTED_FOR = timedelta(days=366)
 
 ROUND_REQUESTS = (of_round.EnterPaperCount, of_round.ConfirmPaperCount, of_round.RefusePaperCount)
 SITTING_REQUESTS = (of_sitting.EnterPaperCount, of_sitting.ConfirmPaperCount, of_sitting.RefusePaperCount)
@@ -71,9 +75,12 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
             raise NoCandidates()
         rulebook = load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)
         gone = [one.id for one in cases if one.is_closed]
+        if pending := find_pending_count(sitting.paper_counts):
+            council = load_council_of_vote(ctx.container.database, sitting, pending.held_at, pending.present, ctx.now)
+            sitting = sitting.with_seats_of(council)
         voting = council_vote.with_paper_ballot(sitting, rulebook, ctx.now, gone)
         ballot = build_council_ballot(voting, rulebook)
-        if pending := find_pending_count(sitting.paper_counts):
+        if pending:
             voting = council_vote.with_paper_meeting(voting, pending)
             council_vote.check_council_paper_count(voting, pending, rulebook)
             tally = tally_paper_count(council_vote.build_paper_ballot(voting, pending, rulebook), pending)
@@ -84,9 +91,11 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
 
 def _list_present_and_former_voters(ctx: PageContext, sitting: Sitting) -> tuple[Options, Options]:
     """List who may vote today, and the members who have left, since the vote may have been held before that."""
-    council = ctx.container.database.accounts.get_council_for_sitting(sitting.council_id, ctx.now)
+    accounts = ctx.container.database.accounts
+    council = accounts.get_council_for_sitting(sitting.council_id, ctx.now)
     present = {one.id: one.name for one in sitting.with_seats_of(council).possible_voters}
-    earlier = {one.account_id: one.name for one in (*sitting.convened_seats, *sitting.seats) if one.votes}
+    earlier = accounts.list_former_members(sitting.council_id, ctx.now - FORMER_MEMBERS_LISTED_FOR, ctx.now)
+    earlier |= {one.id: one.name for one in sitting.possible_voters}
     former = [(id_, ctx.say("page.meeting.former", name=name)) for id_, name in earlier.items() if id_ not in present]
     return [*present.items()], former
 

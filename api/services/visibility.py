@@ -2,7 +2,7 @@
 
 A province's central offices (`CENTRAL_ROLES`) read everything in that province. A unit reads its own cases, and its
 bloc's in each year of membership, since it votes on them. A bloc's leader reads the years that it leads. An agency
-reads the cases on which it was consulted.
+reads the cases on which it was consulted. A stand-in reads one sitting, and the dossiers on its agenda.
 """
 
 from collections.abc import Callable, Collection, Iterable
@@ -131,7 +131,8 @@ def compute_visibility(
     if provinces:
         units |= queries.list_unit_ids(provinces)
     agencies = actor.scopes(Role.AGENCY_OFFICER, at)
-    return Visibility(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces)))
+    sittings = {chain.removeprefix("sitting:") for chain in actor.list_sittings_as_stand_in(at)}
+    return Visibility(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces, sittings)))
 
 
 def may_read_unit_data(visibility: Visibility, unit_id: str) -> bool:
@@ -145,8 +146,10 @@ def may_read_round(visibility: Visibility, round_: BlocRound) -> bool:
 
 def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
     consulted = {one.agency_id for one in nomination.consultations}
-    in_bloc = nomination.round_id in visibility.round_ids
-    return in_bloc or bool(consulted & {*visibility.agency_ids}) or may_read_unit_data(visibility, nomination.unit_id)
+    votes_on_it = nomination.round_id in visibility.round_ids or nomination.sitting_id in visibility.sitting_ids
+    return (
+        votes_on_it or bool(consulted & {*visibility.agency_ids}) or may_read_unit_data(visibility, nomination.unit_id)
+    )
 
 
 def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nomination:
@@ -183,7 +186,7 @@ def may_read_decision(visibility: Visibility, decision: Decision) -> bool:
 
 
 def may_read_sitting(visibility: Visibility, sitting: Sitting) -> bool:
-    return visibility.can_read_whole_province(sitting.province_id)
+    return sitting.id in visibility.sitting_ids or visibility.can_read_whole_province(sitting.province_id)
 
 
 def get_visible_round(queries: CaseQueries, visibility: Visibility, round_id: str) -> BlocRound:

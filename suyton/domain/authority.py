@@ -22,7 +22,7 @@ class Role(StrEnum):
     COUNCIL_SECRETARY = "council_secretary"
     """Records presence and opens the sitting (scope: council id)."""
     COUNCIL_MEMBER = "council_member"
-    """Votes or gives a written opinion (scope: council id)."""
+    """Votes or gives a written opinion (scope: council id; for a stand-in, ``sitting:`` and the sitting's id)."""
     AGENCY_OFFICER = "agency_officer"
     """Answers for an agency that the standing body consults (scope: the agency's unit id)."""
     CHAIRMAN = "chairman"
@@ -127,6 +127,14 @@ class Actor:
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """List the scopes at which the actor holds ``role`` at the given time."""
         return tuple(a.scope_id for a in self.appointments if a.role is role and a.is_live(at))
+
+    def list_sittings_as_stand_in(self, at: datetime) -> tuple[str, ...]:
+        """List the sittings (``sitting:id``) at which a letter gives the actor a member's role."""
+        return tuple(one for one in self.scopes(Role.COUNCIL_MEMBER, at) if one.startswith("sitting:"))
+
+    def is_on_council(self, at: datetime) -> bool:
+        """Return whether the actor holds a council member's role that is not limited to one sitting."""
+        return self.scopes(Role.COUNCIL_MEMBER, at) != self.list_sittings_as_stand_in(at)
 
 
 @dataclass(frozen=True)

@@ -30,7 +30,7 @@ from suyton.domain.decision.requests import (
     Prepare,
     Reassign,
 )
-from suyton.domain.errors import DomainError, NobodyAnswers
+from suyton.domain.errors import DomainError, NobodyAnswers, StandInNotAppointed
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt as day_of_receipt
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
@@ -47,11 +47,11 @@ from suyton.domain.nomination.requests import (
     SetDayOfReceipt,
 )
 from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
+from suyton.domain.person import PersonStage
 from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
 from suyton.domain.rules import sharing
 from suyton.domain.rules.terms import BaseWage
-from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.requests import AddItems, ConfirmPaperCount, EnterPaperCount, RecordPresence, RecordStandIn
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.kinds import check_award_open_to_unit
@@ -227,7 +227,8 @@ class RequestEnricher:
         # Check permission first, so that an unauthorised user learns nothing about accounts.
         request.require_permission(sitting, now)
         stand_in = load_colleague_as_actor(self.database, request.actor, request.account_id, now)
-        sitting_people.check_stand_in_has_role(sitting, stand_in, now)
+        if self.database.people.get_person(request.account_id).stage is PersonStage.GONE:
+            raise StandInNotAppointed(name=stand_in.name)
         return replace(request, name=stand_in.name)
 
     def _add_rules_of_items(self, act: SentAct, request: AddItems) -> AddItems:

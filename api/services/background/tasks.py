@@ -110,7 +110,8 @@ class DepartedVoterSignaller(PeriodicTask):
 class MemberWatch(PeriodicTask):
     """Polls for mergers and appointments, which can take effect on a date without any act.
 
-    It invites new members of a council to its coming sittings, and takes merged units off open ballots.
+    It invites new members of a council to its coming sittings, gives a tie to whoever chairs now, and takes merged
+    units off open ballots.
     """
 
     name = "members"
@@ -124,12 +125,12 @@ class MemberWatch(PeriodicTask):
         await run_in_threadpool(self._follow_changes, datetime.now(UTC))
 
     def _follow_changes(self, now: datetime) -> None:
-        """Drop merged units from open ballots, and invite new council members to open sittings."""
         self._database.ballot_box.drop_absorbed_voters(now)
         for sitting in self._database.case_queries.list_open_sittings(EVERYTHING):
             council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)
             if notices := [*invite_new_members(sitting, council, now)]:
                 self._database.cases.notify(*notices)
+            self._database.sitting_tasks.refresh_tasks(sitting, now)
 
 
 HEARTBEAT_SECONDS = 10.0

@@ -5,6 +5,7 @@ from enum import StrEnum
 
 from api.services.papers.sources import PaperSources, RenderedFile, check_paper_available
 from api.services.queries.explanations import find_rulebook
+from api.services.queries.seats import load_sitting_timeline
 from api.services.visibility import get_visible_round, get_visible_sitting
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
@@ -15,7 +16,6 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
-from suyton.domain.sitting.timeline import read_sitting_timeline
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.submission_to_chairman import SubmittedCase, build_submission_to_chairman
@@ -88,14 +88,15 @@ def render_sitting_pdf(
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.case_queries.find_current_nominations(one.nomination_id for one in items)
     office, awards = sources.office_of(sitting.province_id), sources.get_award_names_by_case(cases.values())
-    course = read_sitting_timeline(one.entry for one in sources.case_queries.list_chain_entries(sitting.chain))
+    course = load_sitting_timeline(sources.case_queries, sitting)
     if paper is SittingPaper.COUNCIL_MINUTES:
         at = course.opened_at or sitting.stage_since
         holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
         secretaries = {account.id: account.name for account, _ in holders}
+        counted_at = course.ballots[-1].counted_at if course.ballots and course.opened_at else at
         at_start, at_end = (
             {one.account_id for one in sources.accounts.get_council(sitting.council_id, time).seats}
-            for time in (at, sitting.stage_since)
+            for time in (at, counted_at)
         )
         content = build_council_minutes(sitting, office, awards, course, secretaries, at_start - at_end)
     elif paper is SittingPaper.VOTE_COUNT_RECORD:

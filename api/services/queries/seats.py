@@ -1,11 +1,16 @@
-"""Who would vote if a sitting opened now."""
+"""Who would vote if a sitting opened now, and who took part in an earlier vote."""
 
+from collections.abc import Collection
 from datetime import datetime
 
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.paper_count import find_pending_count
+from suyton.domain.sitting.minutes import MinutesData, build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
+from suyton.domain.units.organisation import Council
 
 
 def with_current_seats(database: Database, sitting: Sitting, now: datetime) -> Sitting:
@@ -13,3 +18,34 @@ def with_current_seats(database: Database, sitting: Sitting, now: datetime) -> S
     if sitting.stage is not SittingStage.CONVENED or find_pending_count(sitting.paper_counts):
         return sitting
     return sitting.with_seats_of(database.accounts.get_council_for_sitting(sitting.council_id, now))
+
+
+def load_sitting_timeline(queries: CaseQueries, sitting: Sitting) -> SittingTimeline:
+    return read_sitting_timeline(one.entry for one in queries.list_chain_entries(sitting.chain))
+
+
+def load_sitting_minutes(queries: CaseQueries, sitting: Sitting) -> MinutesData:
+    return build_sitting_minutes(sitting, load_sitting_timeline(queries, sitting).ballots if sitting.second else ())
+
+
+def load_council_of_vote(
+    database: Database, sitting: Sitting, held_at: datetime, present: Collection[str], now: datetime
+) -> Council:
+    """Return the council that voted on paper at ``held_at``.
+
+    A role never begins before it is entered. So a later council is returned if the vote is older than most members'
+    accounts, or if an attendee's appointment was entered late.
+    """
+    accounts = database.accounts
+    then, convened, today = (
+        accounts.get_council_for_past_vote(sitting, min(at, now))
+        for at in (held_at, max(held_at, sitting.stage_since), now)
+    )
+
+    def list_strangers(council: Council) -> set[str]:
+        return {*present} - {*sitting.with_seats_of(council).invitee_ids}
+
+    is_late = [accounts.was_appointed_by(then.id, one, held_at) for one in list_strangers(then)]
+    if 2 * len(then.seats) <= len(today.seats) or (is_late and all(is_late)):
+        return today if list_strangers(convened) else convened
+    return then

@@ -154,7 +154,7 @@ def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     Raises:
         NotOnRoll: the actor acts for nobody on the roll.
     """
-    has_voter_role = bool(actor.scopes(ballot.voter_role, at))
+    has_voter_role = actor.is_on_council(at) or ballot.owner in actor.list_sittings_as_stand_in(at)
     for voter in ballot.roll:
         if ballot.voter_role is Role.UNIT_OFFICER:
             if actor.without_inherited_roles().holds(Role.UNIT_OFFICER, voter.id, at):

@@ -67,6 +67,7 @@ def verify_voters_were_members(
     took_part += [(one, count.held_at) for count in on_paper for one in count.present]
     took_part += [(one, opened_at) for one in sitting.present if opened_at and not on_paper]
     former = {account_id for account_id, at in took_part if _had_left_council(appointments.get(account_id, ()), at)}
+    former -= {one.account_id for one in sitting.stand_ins}
     if former:
         detail = f"{len(former)} of those who attended or answered in writing had left the council"
         yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)

@@ -4,10 +4,11 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 
 from suyton.domain.authority import Role
-from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
+from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code, describe_tie
 from suyton.domain.procedure import Step
-from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task
 from suyton.domain.units.organisation import Council
 
 
@@ -41,6 +42,24 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
         yield from tell("sitting_emptied", after.invitee_ids)
     elif before.stage is SittingStage.TIED and after.stage is SittingStage.CONCLUDED:
         yield from tell("vote_counted", after.invitee_ids, *offices)
+
+
+TIE_NOTICES = frozenset({"tie_open", "tie_again"})
+
+
+def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> Iterator[Notice]:
+    """Yield a notice for everyone to whom one of these tasks gives the sitting's tie."""
+    names = describe_tie(sitting.tally)[1]
+    codes: dict[str, str] = {
+        SittingAct.BREAK_TIE: "tie_open",
+        SittingAct.HOLD_SECOND_BALLOT: "tie_again",
+        SittingAct.CANCEL: "tie_without_chair",
+    }
+    for task in new_tasks if sitting.stage is SittingStage.TIED else ():
+        if code := codes.get(task.act):
+            key = f"{sitting.chain}:{at.isoformat()}:{code}:{task.account_id or task.role}"
+            facts = {**build_sitting_notice_facts(sitting), **names}
+            yield Notice(key, task.role, task.scope_id, sitting.chain, code, at, task.account_id, facts)
 
 
 def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:

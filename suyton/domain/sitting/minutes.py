@@ -5,6 +5,7 @@ not_returned``, ``returned = valid + invalid`` and ``yes + no + abstain + silent
 opinions``. Source: Decree 98/2023 Art. 30.7; no national form fixes the count record.
 """
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -15,6 +16,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
 from suyton.domain.sitting.items import find_item_vote
 from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
+from suyton.domain.sitting.timeline import CountedBallot
 from suyton.domain.sitting.vote_entitlement import list_seats_asked_in_writing, list_seats_owing_opinion
 from suyton.domain.units.organisation import Seat
 
@@ -102,9 +104,14 @@ def compute_basis_points(votes: int, total: int) -> int:
     return (20_000 * votes + total) // (2 * total) if total else 0
 
 
-def build_sitting_minutes(sitting: Sitting) -> MinutesData:
-    tally = sitting.tally
-    lines = tuple(_build_item_minutes(sitting, tally, line) for line in tally.counted_lines) if tally else ()
+def build_sitting_minutes(sitting: Sitting, ballots: Iterable[CountedBallot] = ()) -> MinutesData:
+    """Collect a sitting's figures. Without its ``ballots``, the attendance of the latest one is assumed for all."""
+    tally, by_id = sitting.tally, {one.ballot_id: one for one in ballots if sitting.second}
+    lines = (
+        tuple(_build_item_minutes(sitting, tally, line, by_id.get(line.ballot_id)) for line in tally.counted_lines)
+        if tally
+        else ()
+    )
     present = [seat for seat in sitting.seats if seat.account_id in sitting.present]
     return MinutesData(
         subject=sitting.chain,
@@ -161,15 +168,18 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     )
 
 
-def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
+def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: CountedBallot | None) -> LineMinutes:
+    present = ballot.present if ballot else len(sitting.roll)
     given = sitting.opinions
     if sitting.second is not None and not line.ballot_id:
         given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
+    if ballot and line.ballot_id:
+        opinions = ballot.opinions
     if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
-        return _build_vote_figures(line, tally.get_electorate(line), len(sitting.roll), count.written_opinions)
+        return _build_vote_figures(line, tally.get_electorate(line), present, count.written_opinions)
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
-    issued = vote.roll if vote and vote.roll else len(sitting.roll)
+    issued = vote.roll if vote and vote.roll else present
     return _build_vote_figures(line, tally.get_electorate(line), issued, opinions)
 
 

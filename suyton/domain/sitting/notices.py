@@ -48,6 +48,7 @@ class SittingNotices(Notices[Sitting]):
                 yield from self._build_act_undone(before)
         yield from super().list_since(before, trigger)
         if before.stage is SittingStage.VOTING and self.case.stage is SittingStage.TIED:
+            # The repository replaces these by `announce_tie`. They stay, because they select the activity on replay.
             code, facts = describe_tie(self.case.tally)
             yield from (self._build_for_member(code, seat.account_id, facts, revision) for seat in self.case.chairing)
 

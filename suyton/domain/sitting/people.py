@@ -1,27 +1,47 @@
 """Attendance at a sitting: members, their stand-ins and guests."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
-from datetime import datetime
 
-from suyton.domain.authority import Actor, Role
-from suyton.domain.errors import ListFact, MemberCame, NotASeat, StandInNotAppointed
+from suyton.domain.authority import Appointment
+from suyton.domain.calendar import end_of_day, to_local_date
+from suyton.domain.errors import ListFact, MemberCame, NotASeat
 from suyton.domain.procedure import drop_empty_values
+from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Council, Seat
 
 
-def check_stand_in_has_role(sitting: Sitting, stand_in: Actor, at: datetime) -> None:
-    """Raise StandInNotAppointed unless the stand-in has a council member's role; a letter is not enough."""
-    if not stand_in.holds(Role.COUNCIL_MEMBER, sitting.council_id, at):
-        raise StandInNotAppointed(name=stand_in.name)
+def derive_stand_in_roles(sitting: Sitting, memberships: Iterable[Appointment]) -> Iterator[Appointment]:
+    """Yield the roles that a letter gives: the absent member's, limited to this sitting and until its last day ends."""
+    last = end_of_day(to_local_date(max(sitting.stage_since, sitting.meets_at))) if sitting.is_closed else None
+    for one in memberships:
+        yield replace(one, scope_id=sitting.chain, valid_to=min(filter(None, (one.valid_to, last)), default=None))
+
+
+def unseat_if_surplus(council: Council, listed: Collection[Seat], account_id: str) -> Council:
+    """Take the seat from a stand-in who has a member's role but is evidently no member.
+
+    That is so if the account is not ``listed`` in the decision that assigned the posts, and fills no vacancy.
+    """
+    is_surplus = len(council.list_seats(Station.COUNCIL)) > len(listed) > 0
+    is_listed = any(seat.account_id == account_id for seat in listed)
+    return council.with_stand_ins([account_id]) if is_surplus and not is_listed else council
 
 
 def check_still_members(sitting: Sitting, council: Council, account_ids: Collection[str]) -> None:
-    """Raise NotASeat if one of these accounts has a seat in the sitting but has since left the council."""
+    """Raise NotASeat if one of these accounts has, or stands in for, a seat whose member has since left the council."""
     members = {seat.account_id for seat in council.seats}
-    if left := [seat.name for seat in sitting.seats if seat.account_id in {*account_ids} - members]:
+    needed = {*account_ids, *(one.member_id for one in sitting.stand_ins if one.account_id in account_ids)}
+    if left := [seat.name for seat in sitting.seats if seat.account_id in needed - members]:
         raise NotASeat(names=ListFact(left), variant="left")
+
+
+def check_were_members(sitting: Sitting, today: Council, account_ids: Collection[str]) -> None:
+    """Raise NotASeat if one of these accounts has a seat today, but had none at the sitting's vote on paper."""
+    joined = [seat for seat in today.list_seats(sitting.body) if seat.account_id not in sitting.invitee_ids]
+    if names := [seat.name for seat in joined if seat.account_id in account_ids]:
+        raise NotASeat(names=ListFact(names), variant="joined_later")
 
 
 def record_attendance(sitting: Sitting, present_ids: Collection[str]) -> Sitting:

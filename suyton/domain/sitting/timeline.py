@@ -21,6 +21,20 @@ class PresenceChange:
 
 
 @dataclass(frozen=True)
+class CountedBallot:
+    """The turnout of one ballot that had a result."""
+
+    ballot_id: str
+    """Empty for the first ballot, as on a tally's lines."""
+    counted_at: datetime
+    members: int
+    present: int
+    opinions: int
+    cast: int
+    """Ballot papers and written opinions together."""
+
+
+@dataclass(frozen=True)
 class SittingTimeline:
     opened_at: datetime | None = None
     opened_by: str = ""
@@ -28,6 +42,9 @@ class SittingTimeline:
     presence_changes: tuple[PresenceChange, ...] = ()
     added: Mapping[str, datetime] = field(default_factory=dict)
     """When each nomination was put on the agenda after the sitting was convened."""
+    ballots: tuple[CountedBallot, ...] = ()
+    second_ballot_id: str = ""
+    """The id of the latest further ballot."""
 
     def get_start_time(self, sitting: Sitting) -> datetime:
         """Return the convened time, or the opening if earlier: attendance may be entered after the meeting."""
@@ -50,6 +67,12 @@ def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> Sitting
     match _ACTS_BY_TAG.get(entry.tag):
         case SittingAct.RECORD_PRESENCE:
             return SittingTimeline(entry.at, entry.account_id, added=timeline.added)
+        case SittingAct.HOLD_SECOND_BALLOT | SittingAct.CONFIRM_PAPER_COUNT if timeline.ballots:
+            return replace(timeline, second_ballot_id=entry.facts.get("ballot", ""))
+        case SittingAct.RECORD_TIE | SittingAct.CONCLUDE:
+            figures = (int(entry.facts.get(name, 0)) for name in ("members", "present", "opinions", "cast"))
+            ballot = CountedBallot(timeline.second_ballot_id, entry.at, *figures)
+            return replace(timeline, ballots=(*timeline.ballots, ballot))
         case SittingAct.CORRECT_PRESENCE:
             came, left = entry.facts.get("came", ""), entry.facts.get("left", "")
             change = PresenceChange(entry.at, came, left)

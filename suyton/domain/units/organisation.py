@@ -83,6 +83,17 @@ class Council:
             return tuple(seat for seat in self.seats if seat.on_committee)
         return tuple(seat for seat in self.seats if seat.post != _STAND_IN)
 
+    def with_posts(
+        self, founding_decision: str, chair: str, vice_chairs: Collection[str], committee: Collection[str]
+    ) -> "Council":
+        posts = dict.fromkeys(vice_chairs, "vice_chair") | {chair: "chair"}
+        seated = (
+            replace(one, post=posts.get(one.account_id, "member"), on_committee=one.account_id in committee)
+            for one in self.seats
+        )
+        seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
+        return replace(self, founding_decision=founding_decision, seats=seats)
+
     def with_stand_ins(self, account_ids: Collection[str]) -> "Council":
         """Return the council with these plain members marked as stand-ins, who have no seat of their own."""
         seats = (

@@ -37,6 +37,7 @@ class ProvinceAct(StrEnum):
 
 
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
+COUNCIL_SEATED = "administrator:council:seated"
 NUMBERING_ROLES = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 FOUNDED = "administrator:province:founded"
 OFFICE_ENTERED = "administrator:office:entered"
@@ -52,7 +53,7 @@ PROCEDURE: Procedure[ProvinceAct, ProvinceStage] = Procedure(
         ),
         define_transition(
             ProvinceAct.SEAT, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
-            tag="administrator:council:seated", departure=USUAL,
+            tag=COUNCIL_SEATED, departure=USUAL,
         ),
         define_transition(
             ProvinceAct.ENTER_OFFICE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,

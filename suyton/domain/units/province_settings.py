@@ -24,7 +24,7 @@ from suyton.domain.request import File, LookedUp, Reason, Request
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
-from suyton.domain.units.organisation import POSTS, Council, Province, Seat
+from suyton.domain.units.organisation import Council, Province, Seat
 from suyton.domain.units.province_procedure import NUMBERING_ROLES, PROCEDURE, ProvinceStage
 
 MAX_PRINT_SHIFT_MM = 50
@@ -140,9 +140,7 @@ class SeatCouncil(OnProvinceSettings):
         members = {seat.account_id for seat in case.council.seats}
         if not {self.chair, *self.vice_chairs, *self.committee} <= members:
             raise errors.NotACouncilMember()
-        seated = map(self._set_seat_post_and_committee, case.council.seats)
-        seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
-        council = replace(case.council, founding_decision=self.founding_decision, seats=seats)
+        council = case.council.with_posts(self.founding_decision, self.chair, self.vice_chairs, self.committee)
         facts = {
             "decision_number": self.founding_decision,
             "chair": self.chair,
@@ -150,12 +148,6 @@ class SeatCouncil(OnProvinceSettings):
             "committee": ", ".join(self.committee),
         }
         return Change(replace(case, council=council), drop_empty_values(facts))
-
-    def _set_seat_post_and_committee(self, seat: Seat) -> Seat:
-        id_ = seat.account_id
-        vice = "vice_chair" if id_ in self.vice_chairs else "member"
-        post = "chair" if id_ == self.chair else vice
-        return replace(seat, post=post, on_committee=id_ in self.committee)
 
 
 class EnterOffice(OwnOffice, OnProvinceSettings):
@@ -442,6 +434,7 @@ class HandOver(OnProvinceSettings):
 def is_passkey_required(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
     return any(
         set(one.province_level_scope_ids).intersection(actor.scopes(role, at))
+        or (role is Role.COUNCIL_MEMBER and actor.list_sittings_as_stand_in(at))
         for one in provinces
         for role in one.keyed_roles
     )

@@ -13,11 +13,11 @@ from suyton.domain.invariants import Invariant
 from tests.api.callers import do_with_retries, format_days_ahead
 from tests.api.nominations.stages import SECRETARY, advance_nomination, create_nomination_at
 from tests.api.rounds.bloc import format_today, list_notice_codes
+from tests.api.rounds.council import MEMBER_ROLE
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
 
 pytestmark = pytest.mark.slow
-MEMBER_ROLE = "council_member/hoi-dong-tdkt"
 LEAVER, SUCCESSOR = "uy-vien-15", "van-phong"
 
 

@@ -1,6 +1,8 @@
 """A second ballot of the council among those tied: who calls for it, and whom it asks."""
 
+from contextlib import suppress
 from dataclasses import replace
+from itertools import product
 
 import pytest
 
@@ -12,6 +14,7 @@ from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
+from suyton.domain.units.organisation import Council, Seat
 from tests.domain.cases import DAY, MERIT, NOW, apply_request, award_rule, ballot, build_act, build_rulebook, member
 from tests.domain.sitting_cases import SECRETARY, VOTING
 from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, results, rule_of, second_count
@@ -45,6 +48,23 @@ def test_only_whoever_chairs_has_those_tied_voted_on_again():
         apply_request(tied, of_sitting.BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
     held = hold_at(tied)
     assert (held.stage, held.ballot_id) == (SittingStage.VOTING, f"{tied.id}.again1")
+
+
+def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_the_posts():
+    tied = tied_sitting()
+    seats = (*tied.seats, Seat("uy-vien-16", "Newcomer", "member"))
+    people = {one.account_id: one for one in map(member, (1, 2, 13, 16))}  # two attended, one was absent, one is new
+    for chair, vice_chair, leaver in product(people, repeat=3):
+        posts = Council(tied.council_id, "", "", "", seats).with_posts("", chair, [vice_chair], ())
+        today = replace(posts, seats=tuple(one for one in posts.seats if one.account_id != leaver))
+        allowed = set()
+        for actor in people.values():
+            with suppress(errors.NotInTheChair):
+                apply_request(tied, of_sitting.HoldSecondBallot(actor, NOW + DAY, council=today), COUNCIL_BOOK)
+                allowed.add(("hold_second_ballot", actor.account_id))
+        assert {(one.act, one.account_id) for one in council.list_open_tasks(tied, today)} == (
+            allowed or {("cancel", "")}
+        )
 
 
 def test_the_absent_are_asked_again_on_those_tied_alone():

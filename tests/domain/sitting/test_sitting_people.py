@@ -6,13 +6,13 @@ from datetime import date
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Role
+from suyton.domain.authority import Appointment, Role
 from suyton.domain.rules.terms import StandIns
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Guest, Sitting
-from suyton.domain.units.organisation import Seat
+from suyton.domain.units.organisation import Council, Seat
 from tests.domain.cases import COUNCIL, DAY, NOW, apply_request, build_actor, build_document, build_rulebook, member
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
 
@@ -81,11 +81,21 @@ def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
     assert [one.name for one in record(record(CONVENED), other).stand_ins] == ["Another"]
 
 
-def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council():
-    sitting_people.check_stand_in_has_role(CONVENED, member(16), NOW)
-    for who in (build_actor(Role.UNIT_OFFICER), build_actor(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
-        with pytest.raises(errors.StandInNotAppointed):
-            sitting_people.check_stand_in_has_role(CONVENED, who, NOW)
+def test_a_letter_lasts_until_the_member_leaves_or_the_stand_in_becomes_a_member():
+    council = Council(COUNCIL, "Council", CONVENED.province_id, "1", CONVENED.seats)
+    case = record(CONVENED, replace(SENT, council=council))
+    assert case.with_seats_of(council).stand_ins == case.stand_ins
+    assert case.with_seats_of(replace(council, seats=council.seats[:-1])).stand_ins == ()
+    joined = case.with_seats_of(replace(council, seats=(*council.seats, Seat("pho-15", "Deputy 15", "member"))))
+    assert (joined.stand_ins, joined.members) == ((), 16)
+
+
+def test_a_letter_gives_the_members_role_for_one_sitting_until_its_last_day_ends():
+    membership = Appointment(Role.COUNCIL_MEMBER, COUNCIL, NOW - DAY)
+    (role,) = sitting_people.derive_stand_in_roles(CONVENED, [membership])
+    assert (role.scope_id, role.valid_to) == (CONVENED.chain, None)
+    (role,) = sitting_people.derive_stand_in_roles(replace(CONVENED, stage=SittingStage.CANCELLED), [membership])
+    assert (role.is_live(CONVENED.meets_at), role.is_live(CONVENED.meets_at + DAY)) == (True, False)
 
 
 def test_the_appointment_and_who_came_are_in_the_audit_log():

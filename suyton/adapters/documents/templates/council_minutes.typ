@@ -78,9 +78,26 @@
     + vote.quorum_needed
     + if facts.vote_by == "item_by_item" { ". Bỏ phiếu từng trường hợp." } else { ". Bỏ phiếu một lần cho cả danh sách." },
 ) }
+#let several = facts.ballots.len() > 1
+#for (nth, one) in facts.ballots.enumerate(start: 1) {
+  para(
+    "Bỏ phiếu lần "
+      + str(nth)
+      + ": có mặt "
+      + one.present
+      + "/"
+      + one.members
+      + if one.returned != "" { "; số phiếu thu về: " + one.returned + "; ý kiến bằng văn bản: " + one.opinions }
+      + ".",
+  )
+}
+#if several {
+  para("Thành phần tại mục I là của lần bỏ phiếu cuối. Trường hợp được bỏ phiếu lại có số liệu theo lần bỏ phiếu sau.")
+}
 #if vote.opinions_asked != "00" {
   para(
-    "Thành viên vắng mặt được xin ý kiến bằng văn bản: "
+    if several { "Ở lần bỏ phiếu cuối, thành viên" } else { "Thành viên" }
+      + " vắng mặt được xin ý kiến bằng văn bản: "
       + vote.opinions_asked
       + "; đã trả lời: "
       + vote.opinions_returned
@@ -110,6 +127,7 @@
     para(
       "- "
         + one.name
+        + if several { " (lần " + one.ballot + ")" }
         + if one.on_paper { " (gửi trên giấy)" } else { "" }
         + ": "
         + lowered(one.said.map(said => raised(choice-words.at(said.choice)) + " với " + said.names.map(in-sentence).join("; ")).join(". ", default: "không bỏ phiếu"))

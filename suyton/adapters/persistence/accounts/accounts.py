@@ -5,9 +5,10 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from sqlalchemy import JSON, ColumnElement, bindparam, or_, select, type_coerce
+from sqlalchemy import ColumnElement, bindparam, or_, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.accounts import councils
 from suyton.adapters.persistence.accounts.assignments import (
     build_assignment_notices,
     list_revoked_assignments,
@@ -24,7 +25,6 @@ from suyton.adapters.persistence.audit.log import (
 from suyton.adapters.persistence.mapping import bundle_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import find_responsible_province, read_provinces
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
-from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
@@ -35,13 +35,14 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import STAND_IN_ACCOUNT_FACT, Receipt, hash_user_input
+from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
+from suyton.domain.calendar import start_of_day
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
-from suyton.domain.sitting.procedure import STAND_IN_RECORDED
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import (
     UNIT_LEVEL_ROLES,
     BlocYear,
@@ -100,7 +101,8 @@ class Accounts(Queries):
             rows = session.scalars(_SELECT_APPOINTMENTS, {"account": account.id})
             appointed = tuple(Appointment(*one) for one in rows)
             load_provinces = partial(read_provinces, session)
-            return Actor(account.id, account.name, add_derived_appointments(session, appointed, load_provinces))
+            held = add_derived_appointments(session, appointed, load_provinces)
+            return Actor(account.id, account.name, (*held, *councils.read_stand_in_roles(session, account.id)))
 
     def list_role_holders(
         self, roles: Collection[Role], scope_id: str, at: datetime
@@ -134,16 +136,28 @@ class Accounts(Queries):
         return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
     def get_council_for_sitting(self, council_id: str, at: datetime) -> Council:
-        """Return the council, omitting accounts that attended as a stand-in during their current appointment."""
-        named = type_coerce(EntryRow.facts, JSON)[STAND_IN_ACCOUNT_FACT].as_string()
-        stand_ins = select(AppointmentRow.account_id).where(
-            AppointmentRow.role == Role.COUNCIL_MEMBER,
-            *_build_current_role_filter(at),
-            EntryRow.tag == STAND_IN_RECORDED,
-            EntryRow.at >= AppointmentRow.valid_from,
-            named == AppointmentRow.account_id,
-        )
-        return self.get_council(council_id, at).with_stand_ins(self._list_values(stand_ins))
+        """Return the council, omitting accounts that were named as a stand-in during their current appointment."""
+        council = self.get_council(council_id, at)
+        with self._transactions.open_read_session() as session:
+            return councils.unseat_stand_ins(session, council, at)
+
+    def get_council_for_past_vote(self, sitting: Sitting, at: datetime) -> Council:
+        """Return the council as `get_council_for_sitting` does, but also with the posts of that time."""
+        council = self.get_council(sitting.council_id, at)
+        with self._transactions.open_read_session() as session:
+            return councils.unseat_stand_ins(session, councils.restore_posts(session, council, sitting, at), at)
+
+    def was_appointed_by(self, council_id: str, account_id: str, at: datetime) -> bool:
+        """Return whether a member's appointment was entered after ``at``, but with that day or one before as its first."""
+        with self._transactions.open_read_session() as session:
+            entered = councils.list_entered_appointments(session, council_id, account_id)
+        return any(start_of_day(one.begins_on) <= at < one.at for one in entered)
+
+    def list_former_members(self, council_id: str, since: datetime, at: datetime) -> dict[str, str]:
+        """Map ids to names for the accounts whose role as a member ended in this period."""
+        query = select(AccountRow.id, AccountRow.name).join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
+        ended = query.filter_by(role=Role.COUNCIL_MEMBER, scope_id=council_id)
+        return dict(self._list_rows(ended.where(AppointmentRow.valid_to.between(since, at)).order_by(AccountRow.id)))
 
     def _disambiguate_names(
         self, accounts: Sequence[Account], at: datetime, name_role: Callable[[str], str] | None = None

@@ -14,6 +14,7 @@ from suyton.adapters.persistence.accounts.accounts import (
     add_derived_appointments,
     derive_appointments,
 )
+from suyton.adapters.persistence.accounts.councils import LETTER_MAY_NAME_ACCOUNT, read_stand_in_roles
 from suyton.adapters.persistence.accounts.credentials import (
     SESSION_IDLE_TIMEOUT,
     SignInSession,
@@ -60,7 +61,7 @@ _ENDS = [*accumulate((len(list_columns(kind, row)) for kind, row in _PARTS), ini
 _COLUMN_SLICES: dict[type, slice] = {
     kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
 }
-_CREDENTIAL = slice(len(_COLUMNS), -2)
+_CREDENTIAL = slice(len(_COLUMNS), -3)
 """The slice of a result row that holds the columns of its token or session."""
 
 
@@ -75,6 +76,7 @@ def _select_caller(
             *_COLUMNS,
             *columns,
             exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
+            exists().where(LETTER_MAY_NAME_ACCOUNT).label("may_stand_in"),
             or_(
                 exists().where(UnitEndingRow.successor_id == scope),
                 exists().where(UnitRow.parent_id == scope),
@@ -135,6 +137,9 @@ class Callers(Queries):
         else:
             years = sorted(_extract_distinct_values(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
             appointments = derive_appointments(appointed, lambda: provinces, UnitHistories, lambda _: years)
+        if rows[0].may_stand_in:
+            with self._transactions.open_read_session() as session:
+                appointments += read_stand_in_roles(session, account.id)
         return Identity(account, Actor(account.id, account.name, appointments), rows[0].has_key, provinces)
 
 

@@ -23,6 +23,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.cases.excesses import forget_stored_excesses
+from suyton.adapters.persistence.cases.sitting_tasks import update_sitting_tasks
 from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.maintenance.consistency import (
     derive_expected_subject_names,
@@ -59,7 +60,6 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.nomination.stage_changes import record_new_period
 from suyton.domain.procedure import Act, Step
 from suyton.domain.round import bloc_round
-from suyton.domain.sitting import sitting
 from suyton.domain.sitting.announcements import announce_sitting
 from suyton.domain.task import Task
 from suyton.ports import CaseRepository, Notice
@@ -101,6 +101,8 @@ class DataRepairs(Queries):
                     _recalculate_prizes(session, head, session.get_one(DecisionRow, id_), at)
                 case Invariant.NO_DEAD_END, "decision":
                     update_decision_tasks(session, session.get_one(DecisionRow, id_).state, at)
+                case Invariant.NO_DEAD_END, "sitting":
+                    update_sitting_tasks(session, session.get_one(SittingRow, id_).state, at)
                 case Invariant.NO_DEAD_END, _:
                     replace_tasks(session, violation.subject, _derive_tasks(session, subject_type, id_))
                 case ((Invariant.OUTCOME_ANNOUNCED | Invariant.NOTICES_TRUE), _):
@@ -213,8 +215,6 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
 def _derive_tasks(session: Session, case_type: str, id_: str) -> tuple[Task, ...]:
     if case_type == "round":
         return bloc_round.list_open_tasks(session.get_one(RoundRow, id_).state)
-    if case_type == "sitting":
-        return sitting.list_open_tasks(session.get_one(SittingRow, id_).state)
     return nomination_tasks.list_open_tasks(session.get_one(NominationRow, id_).state)
 
 

@@ -59,6 +59,8 @@ class Visibility:
     """The agencies that the actor answers for, which may read the cases they were consulted on."""
     province_ids: tuple[str, ...] = ()
     """Where the actor is provincial staff, if there are several provinces; their units are in ``unit_ids``."""
+    sitting_ids: tuple[str, ...] = ()
+    """The sittings at which the actor is a stand-in, who may open their nominations."""
 
     @property
     def is_provincial_staff(self) -> bool:
@@ -415,7 +417,7 @@ def build_visibility_conditions(
     if row is RoundRow:
         return [or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(select_visible_bloc_ids(visibility)))]
     if row is SittingRow:
-        return [SittingRow.province_id.in_(visibility.province_ids)]
+        return [or_(SittingRow.province_id.in_(visibility.province_ids), SittingRow.id.in_(visibility.sitting_ids))]
     if row is DecisionRow:
         is_central = DecisionRow.province_id.in_(visibility.province_ids)
         is_issued = DecisionRow.stage == DecisionStage.ISSUED

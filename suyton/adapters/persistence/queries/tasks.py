@@ -21,6 +21,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import InstrumentedAttribute, aliased
 
+from suyton.adapters.persistence.accounts.councils import read_stand_in_roles
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, BlocMemberRow, UnitEndingRow
@@ -80,8 +81,16 @@ class Tasks(Queries):
         former_members: dict[str, set[str]] = {}
         for subject, scope_id, account_id in self._list_rows(query):
             sitting = subject if subject.startswith("sitting:") else scope_id
-            former_members.setdefault(sitting, set()).add(account_id)
+            if not self._stands_in(account_id, sitting, at):
+                former_members.setdefault(sitting, set()).add(account_id)
         return {sitting: tuple(sorted(names)) for sitting, names in former_members.items()}
+
+    def _stands_in(self, account_id: str, sitting: str, at: datetime) -> bool:
+        with self._transactions.open_read_session() as session:
+            actor = Actor(account_id, "", read_stand_in_roles(session, account_id))
+            return actor.holds(Role.COUNCIL_MEMBER, sitting, at) and session.get_one(
+                AccountRow, account_id
+            ).is_active_at(at)
 
     def _list_tasks_by_deadline(self, where: ColumnElement[bool]) -> tuple[Task, ...]:
         query = select(TASK_COLUMNS).where(where).order_by(TaskRow.until.asc().nulls_last(), TaskRow.since, TaskRow.id)
@@ -120,7 +129,7 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
 
     Tasks whose act would still be refused are left out: opening a sitting before its day, and adopting scores while
     a unit still has time to enter its self-score. A former bloc member gets no tasks of the bloc, and a former
-    council member no tasks or notices of the council.
+    council member no tasks or notices of the council. A stand-in gets those of that one sitting.
     """
     held = {(one.role, one.scope_id) for one in actor.without_inherited_roles().appointments if one.is_live(at)}
     role_filters = (
@@ -143,8 +152,11 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     if row is TaskRow and any(role is Role.UNIT_OFFICER for role, _ in held):
         is_due.append(or_(~TaskRow.subject.startswith("round:"), TaskRow.scope_id.not_in(_select_ended_units(at))))
     named = row.account_id == actor.account_id
-    if not actor.scopes(Role.COUNCIL_MEMBER, at):
-        named &= row.role != Role.COUNCIL_MEMBER
+    if not actor.is_on_council(at):
+        sittings = actor.list_sittings_as_stand_in(at)
+        as_stand_in = [row.subject.in_(sittings), row.scope_id.in_(sittings)] if sittings else []
+        released = [NoticeRow.code == "stand_in_released"] if row is NoticeRow else []
+        named &= or_(row.role != Role.COUNCIL_MEMBER, *as_stand_in, *released)
     unnamed = (and_(row.account_id == "", role_filter, *is_due) for role_filter in role_filters)
     inherited = sorted(id_ for id_ in actor.scopes(Role.UNIT_OFFICER, at) if (Role.UNIT_OFFICER, id_) not in held)
     if not inherited:

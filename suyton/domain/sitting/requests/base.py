@@ -2,7 +2,7 @@
 
 from dataclasses import field, replace
 from datetime import datetime
-from typing import Annotated
+from typing import Annotated, ClassVar
 
 from suyton.domain import errors
 from suyton.domain.calendar import check_deadline_in_future
@@ -25,13 +25,17 @@ class OnSitting(Request[Sitting]):
 
 
 class WithCurrentSeats(OnSitting):
-    """Base class of the acts that first update the sitting's seats to the council's current members."""
+    """Base class of the acts that first update the sitting's seats to the council's members: today's, or a paper vote's."""
 
     council: Annotated[Council | None, LookedUp] = field(default=None, kw_only=True)
     """None in older workflow histories."""
+    logs_seat_changes: ClassVar[bool] = True
+    """False where the members may be those of an earlier day, so that a successor would be logged as having left."""
 
     def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         step = self.apply_to_current_seats(case.with_seats_of(self.council), act, rulebook)
+        if not self.logs_seat_changes:
+            return step
         facts = {**step.entry.facts, **build_seat_change_facts(case.seats, step.state.seats)}
         return Step(step.state, replace(step.entry, facts=facts))
 

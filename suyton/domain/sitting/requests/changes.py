@@ -3,14 +3,15 @@
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import date, datetime
-from typing import Annotated
+from typing import Annotated, Any
 
 from suyton.domain import errors
 from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
+from suyton.domain.authority import Role
 from suyton.domain.calendar import check_deadline_extension
 from suyton.domain.endpoint import Endpoint, example_file
 from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, HoldCause
-from suyton.domain.procedure import Act, Change, Step, undo_last_act
+from suyton.domain.procedure import Act, Change, Permit, Step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, Station
@@ -21,7 +22,10 @@ from suyton.domain.sitting.state import Aside, DifferingOpinion, SetAside, Sitti
 
 
 class RecordStandIn(WithCurrentSeats):
-    """The office records a member's stand-in, appointed in writing, replacing any earlier one."""
+    """The office records a member's stand-in, appointed in writing, replacing any earlier one.
+
+    The stand-in needs an account, but no role at the council. They can read this sitting and its dossiers, and vote.
+    """
 
     member_id: str
     account_id: str
@@ -53,21 +57,23 @@ class RecordStandIn(WithCurrentSeats):
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
         member = get_voting_seat(case, self.member_id, name=self.member_id)
         others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
-        # A stand-in gets a member's role, and so has had a seat since that appointment.
-        convened = {seat.account_id for seat in case.convened_seats or case.seats}
+        # Earlier releases required a member's role, so one that was given after the convening may serve only for this.
+        members = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
         seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
-        if self.account_id in {*convened, self.member_id, *(one.account_id for one in others)}:
+        if self.account_id in {*members, self.member_id, *(one.account_id for one in others)}:
             raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
         sent = StandIn(self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper)
+        sent = replace(sent, ends_with_own_seat=self.council is not None)
         facts = {
             "member": member.name,
             "stand_in": self.name,
             "number": self.number,
             "dated_on": self.dated_on.isoformat(),
         }
-        if case.body is Station.COUNCIL:  # a member may stand in at the standing committee, and stays a member
+        on_council = {seat.account_id for seat in self.council.list_seats(Station.COUNCIL)} if self.council else ()
+        if case.body is Station.COUNCIL or self.account_id not in on_council:  # a member may stand in at the committee
             facts[STAND_IN_ACCOUNT_FACT] = self.account_id
         return Change(replace(case, seats=seats, stand_ins=(*others, sent)), facts)
 
@@ -84,6 +90,13 @@ class RecordDiffering(OnSitting):
     endpoint = Endpoint("/differing-opinions", "Record a differing opinion", stage="voting")
     example = {"text": "Đề nghị xem lại tiêu chí về sáng kiến.", "nomination_id": ""}
     refusals = [errors.NotASeat, errors.TextMissing, errors.ItemUnknown]
+
+    def require_permission(self, case: Sitting, at: datetime) -> Permit[Any, Any]:
+        if case.chain not in self.actor.list_sittings_as_stand_in(at):
+            return super().require_permission(case, at)
+        return self.procedure.permit(
+            SittingAct.RECORD_DIFFERING, case.stage, self.actor, {Role.COUNCIL_MEMBER: case.chain}, at
+        )
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         who = act.actor.account_id

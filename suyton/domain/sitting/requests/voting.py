@@ -209,7 +209,7 @@ class BreakTie(OnSitting):
     refusals = [errors.PaperCountPending, errors.TieBreakWrong, errors.SecondBallotDue, errors.NotInTheChair]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = require_chair_seat(case.with_seats_of(self.council), act.actor)
+        seat = require_chair_seat(case, act.actor, self.council)
         rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
         tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, (*case.withdrawn_ids, *self.gone))
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
@@ -239,7 +239,7 @@ class HoldSecondBallot(WithCurrentSeats):
     refusals = [errors.PaperCountPending, errors.NotInTheChair, errors.NoSecondBallot, errors.DeadlineInPast]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = require_chair_seat(case, act.actor)
+        seat = require_chair_seat(case, act.actor, self.council)
         rules = {rule.id: build_council_ballot_rule(case, rule) for rule in rulebook.awards}
         second = ties.build_next_second_ballot(
             case.tally, case.agenda, rules, case.second, (*case.withdrawn_ids, *self.gone)
@@ -279,7 +279,7 @@ class EnterPaperCount(WithCurrentSeats):
     votes: tuple[PaperVotes, ...]
     """The votes on every candidate."""
     present: tuple[str, ...]
-    """The accounts of the members and stand-ins who attended."""
+    """The accounts of the members and stand-ins who attended. The members are those of the day of the vote."""
     written_opinions: int = 0
     """How many absent members answered in writing."""
     minutes: File = None
@@ -298,6 +298,7 @@ class EnterPaperCount(WithCurrentSeats):
                "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
     refusals = [errors.NotASeat, errors.MemberCame, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
     prefers_own_role = True
+    logs_seat_changes = False
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.stage is SittingStage.TIED:
@@ -326,7 +327,7 @@ class EnterPaperCount(WithCurrentSeats):
         return Change(after, count.facts() | paper_count.tally_paper_count(ballot, count).facts())
 
 
-class ConfirmPaperCount(OnSitting):
+class ConfirmPaperCount(WithCurrentSeats):
     """A second person confirms that the paper count matches the minutes. The count is revalidated and takes effect."""
 
     ballot_id: str
@@ -341,6 +342,7 @@ class ConfirmPaperCount(OnSitting):
     endpoint = Endpoint("/paper-counts/{ballot_id}/confirmation", "Confirm a sitting's count from paper")
     refusals = [errors.OwnPaperCount, errors.NotASeat, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
     prefers_own_role = True
+    logs_seat_changes = False
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:

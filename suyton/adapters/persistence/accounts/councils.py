@@ -1,0 +1,135 @@
+"""What the audit log and the sittings say about a council: who stands in, and who held which post."""
+
+from collections.abc import Iterator
+from datetime import date, datetime
+from typing import NamedTuple
+
+from sqlalchemy import JSON, ColumnElement, and_, or_, select, type_coerce
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import bundle_columns, from_row
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, CouncilRow
+from suyton.adapters.persistence.tables.cases import SittingRow
+from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.calendar import start_of_day
+from suyton.domain.person import Office, account_chain_id
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.people import derive_stand_in_roles, unseat_if_surplus
+from suyton.domain.sitting.procedure import STAND_IN_RECORDED, SittingStage
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.organisation import Council
+from suyton.domain.units.province_procedure import COUNCIL_SEATED
+from suyton.domain.units.province_settings import sync_council_members
+
+_FACTS = type_coerce(EntryRow.facts, JSON)
+_IS_LETTER = EntryRow.tag == STAND_IN_RECORDED
+
+LETTER_MAY_NAME_ACCOUNT: ColumnElement[bool] = and_(
+    _IS_LETTER,
+    or_(_FACTS[STAND_IN_ACCOUNT_FACT].as_string() == AccountRow.id, _FACTS["stand_in"].as_string() == AccountRow.name),
+)
+"""Finds the sittings at which an account may stand in. Not every entry has its id, so the sitting's state decides."""
+
+
+def read_stand_in_roles(session: Session, account_id: str) -> tuple[Appointment, ...]:
+    """Return the roles that an account has from appointment letters, each for one sitting."""
+    letters = select(EntryRow.chain).join(AccountRow, LETTER_MAY_NAME_ACCOUNT).where(AccountRow.id == account_id)
+    roles: list[Appointment] = []
+    for chain in sorted({*session.scalars(letters)}):
+        sitting = _read_sitting(session, chain)
+        for one in sitting.stand_ins:
+            if one.account_id == account_id:
+                roles += derive_stand_in_roles(sitting, _read_memberships(session, sitting.council_id, one.member_id))
+    return tuple(roles)
+
+
+def _read_sitting(session: Session, chain: str) -> Sitting:
+    return session.scalars(select(SittingRow.state).filter_by(id=chain.removeprefix("sitting:"))).one()
+
+
+def _read_memberships(session: Session, council_id: str, account_id: str) -> list[Appointment]:
+    query = select(bundle_columns(Appointment, AppointmentRow)).where(_is_membership(council_id))
+    return [Appointment(*one) for one in session.scalars(query.where(AppointmentRow.account_id == account_id))]
+
+
+def _is_membership(council_id: str) -> ColumnElement[bool]:
+    return and_(AppointmentRow.role == Role.COUNCIL_MEMBER, AppointmentRow.scope_id == council_id)
+
+
+def _map_starts_of_memberships(session: Session, council_id: str, at: datetime) -> dict[str, datetime]:
+    """Map the id of each account that holds a member's role at ``at`` to when that role began."""
+    query = select(AppointmentRow.account_id, AppointmentRow.valid_from).where(_is_membership(council_id))
+    not_ended = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
+    return dict(session.execute(query.where(AppointmentRow.valid_from <= at, not_ended)).all())
+
+
+class EnteredAppointment(NamedTuple):
+    """When an appointment was entered, and the first day that was given for it."""
+
+    at: datetime
+    begins_on: date
+
+
+def list_entered_appointments(session: Session, council_id: str, account_id: str) -> list[EnteredAppointment]:
+    office = str(Office(Role.COUNCIL_MEMBER, council_id))
+    entries = session.execute(select(EntryRow.at, EntryRow.facts).filter_by(chain=account_chain_id(account_id)))
+    return [
+        EnteredAppointment(at, date.fromisoformat(facts["begins_on"]))
+        for at, facts in entries
+        if facts.get("office") == office and "begins_on" in facts
+    ]
+
+
+def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
+    """Yield each stand-in's account and when the letter was recorded, except for members at the standing committee."""
+    for chain, at, facts in session.execute(
+        select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(_IS_LETTER)
+    ).all():
+        if STAND_IN_ACCOUNT_FACT in facts:
+            yield facts[STAND_IN_ACCOUNT_FACT], at
+        elif (sitting := _read_sitting(session, chain)).body is Station.COUNCIL:  # 1.3.0 logged only the name
+            yield from ((one.account_id, at) for one in sitting.stand_ins if one.name == facts["stand_in"])
+
+
+def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Council:
+    """Return the council without seats for those who were given a member's role only in order to stand in."""
+    letters = [*_list_letters(session)]
+    starts = _map_starts_of_memberships(session, council.id, at) if letters else {}
+    letters = [(id_, recorded_at) for id_, recorded_at in letters if id_ in starts]
+    council = council.with_stand_ins({id_ for id_, recorded_at in letters if starts[id_] <= recorded_at})
+    for id_, recorded_at in letters:
+        # A role may have been entered in advance, to begin on the day of the sitting.
+        entered = list_entered_appointments(session, council.id, id_) if recorded_at < starts[id_] else ()
+        if any(one.at <= recorded_at and start_of_day(one.begins_on) == starts[id_] for one in entered):
+            council = unseat_if_surplus(council, session.get_one(CouncilRow, council.id).seats, id_)
+    return council
+
+
+def restore_posts(session: Session, council: Council, sitting: Sitting, at: datetime) -> Council:
+    """Return the council with the posts that it had at ``at``, if they were assigned anew since and are known."""
+    query = select(EntryRow.at, EntryRow.facts).filter_by(tag=COUNCIL_SEATED, chain=f"province:{council.province_id}")
+    seatings = session.execute(query.order_by(EntryRow.sequence)).all()
+    earlier = [facts for seated_at, facts in seatings if seated_at <= at]
+    if len(earlier) == len(seatings):
+        return council
+    if earlier:
+        facts = earlier[-1]
+        vice_chairs, committee = (facts.get(name, "").split(", ") for name in ("vice_chairs", "committee"))
+        restored = council.with_posts(facts.get("decision_number", ""), facts["chair"], vice_chairs, committee)
+    else:  # the first posts were loaded from a file
+        restored = sync_council_members(
+            Council(council.id, council.name, council.province_id, sitting.founding_decision, sitting.first_seats),
+            {seat.account_id: seat.name for seat in council.seats},
+        )
+    return restored if any(seat.post == "chair" for seat in restored.seats) else council
+
+
+def find_council_for_tie(session: Session, sitting: Sitting, at: datetime) -> Council | None:
+    """Return the members who have a post, if the sitting is tied. Their names are those of their appointment."""
+    row = session.get(CouncilRow, sitting.council_id) if sitting.stage is SittingStage.TIED else None
+    if row is None or not (members := _map_starts_of_memberships(session, row.id, at)):
+        return None
+    names = {seat.account_id: seat.name for seat in row.seats if seat.account_id in members}
+    return sync_council_members(from_row(row, Council), names)

@@ -1,0 +1,43 @@
+"""The stored tasks of a sitting. Those of a tie follow the council, which can change without an act on the sitting."""
+
+from datetime import datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.accounts.councils import find_council_for_tie
+from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.cases import SittingRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.sitting.announcements import announce_tie
+from suyton.domain.sitting.sitting import list_open_tasks
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task, identify_task
+
+
+def derive_sitting_tasks(session: Session, sitting: Sitting, at: datetime) -> tuple[Task, ...]:
+    return list_open_tasks(sitting, find_council_for_tie(session, sitting, at))
+
+
+def update_sitting_tasks(session: Session, sitting: Sitting, at: datetime) -> None:
+    """Store the sitting's tasks, and notify whoever now has to settle its tie."""
+    tasks, stored = derive_sitting_tasks(session, sitting, at), _identify_stored_tasks(session, sitting)
+    insert_notices(session, announce_tie(sitting, [one for one in tasks if identify_task(one) not in stored], at))
+    replace_tasks(session, sitting.chain, tasks)
+
+
+def _identify_stored_tasks(session: Session, sitting: Sitting) -> set[object]:
+    rows = select(TaskRow.act, TaskRow.role, TaskRow.scope_id, TaskRow.account_id).filter_by(subject=sitting.chain)
+    return {*map(identify_task, session.execute(rows))}
+
+
+class SittingTasks(Queries):
+    def refresh_tasks(self, sitting: Sitting, at: datetime) -> None:
+        with self._transactions.open_read_session() as session:
+            expected = {*map(identify_task, derive_sitting_tasks(session, sitting, at))}
+            if expected == _identify_stored_tasks(session, sitting):
+                return
+        with self._transactions.open_write_session() as session:
+            lock_audit_chain(session, sitting.chain)
+            update_sitting_tasks(session, session.get_one(SittingRow, sitting.id).state, at)

@@ -1,0 +1,104 @@
+"""The steps of a council's sitting and the changes of its members, through the API of a running service."""
+
+from api.services.background.tasks import MemberWatch
+from tests.api.callers import MERIT, do_with_retries, format_days_ahead
+from tests.api.nominations.stages import SECRETARY, create_nomination_at
+from tests.api.rounds.bloc import format_today
+from tests.provinces.province import get_id
+from tests.support.waiting import wait_until
+
+MEMBER_ROLE = "council_member/hoi-dong-tdkt"
+MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
+CHAIR, *VICE_CHAIRS = MEMBERS[:5]
+
+
+class Council:
+    def __init__(self, province):
+        self.province, self.office = province, province.office
+
+    async def administer(self, path, body):
+        await (await self.province.sign_in("quan-tri")).do(path, body)
+
+    async def set_rule(self, rule, value, award_id=""):
+        body = {"rule": rule, "value": [value], "award_id": award_id, "source": "Quy chế", "is_checked": True}
+        await self.administer("/provinces/bac-kan/rules", body)
+
+    async def appoint(self, login, begins_on=""):
+        await self.administer(
+            f"/people/{login}/offices", {"office": MEMBER_ROLE, "begins_on": begins_on or format_today()}
+        )
+
+    async def relieve(self, *logins):
+        for login in logins:
+            await self.administer(f"/people/{login}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"})
+
+    async def name_chair(self, chair, *vice_chairs):
+        posts = {"founding_decision": "99/QĐ-UBND", "chair": chair, "vice_chairs": vice_chairs}
+        await self.administer("/provinces/bac-kan/council", posts)
+
+    async def nominate(self, *unit_ids):
+        cases = [await create_nomination_at(self.province.client, "awaiting_council", one) for one in unit_ids]
+        return [one["id"] for one in cases]
+
+    async def convene(self, nomination_ids, **more):
+        body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": nomination_ids}
+        return "/sittings/" + await self.office.open_case("/sittings", body | more)
+
+    async def list_seats(self, sitting):
+        return [one["account_id"] for one in (await self.office.read(sitting))["seats"]]
+
+    async def record_letter(self, sitting, member_id, account_id):
+        paper = await self.office.hand_in("stand_in_appointment")
+        letter = {"member_id": member_id, "account_id": account_id, "number": "1/GUQ", "dated_on": format_today()}
+        return await self.office.act(f"{sitting}/stand-ins", letter | {"paper": paper})
+
+    async def open_vote(self, sitting, present):
+        await self.province.act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+
+    async def vote(self, sitting, logins, choices=None, status=200):
+        path = f"/ballots/{(await self.office.read(sitting))['ballot_id']}/papers"
+        for login in logins:
+            body = {"choices": choices or {}, "rest": "yes"}
+            await do_with_retries(await self.province.sign_in(login), path, body, status)
+
+    async def answer(self, sitting, logins, choices=None):
+        for login in logins:
+            body = {"choices": choices or {}, "rest": "yes"}
+            await do_with_retries(await self.province.sign_in(login), f"{sitting}/opinions", body)
+
+    async def enter_count(self, sitting, nomination_ids, held_at, present):
+        body = {"held_at": held_at, "ballot_papers": len(present), "present": present}
+        body["votes"] = [{"nomination_id": one, "yes": len(present)} for one in nomination_ids]
+        return await self.office.act(
+            f"{sitting}/paper-counts", body | {"minutes": await self.office.hand_in("ballot_minutes")}
+        )
+
+    async def confirm_count(self, sitting):
+        ballot_id = (await self.office.read(sitting))["paper_counts"][-1]["ballot_id"]
+        await do_with_retries(
+            await self.province.sign_in(SECRETARY), f"{sitting}/paper-counts/{ballot_id}/confirmation", {}
+        )
+        await self.province.wait_until_past(sitting, "convened", "voting")
+
+    async def open_vote_on_one_place(self, present, second_ballots=0):
+        """Open a vote on two nominations for one place, which is tied if everybody agrees to both."""
+        for rule, value in (("quota", "1"), ("tie", "casting")):
+            await self.set_rule(f"council_ballot.{rule}", value, MERIT)
+        if second_ballots:
+            await self.set_rule("council_ballot.second_ballots", str(second_ballots), MERIT)
+        ids = await self.nominate("so-tu-phap", "so-y-te")
+        sitting = await self.convene(ids)
+        await self.open_vote(sitting, present)
+        return sitting, ids
+
+    async def wait_for_stage(self, sitting, stage):
+        await wait_until(lambda: self.office.read(sitting), lambda found: found["stage"] == stage)
+
+    async def list_awaited(self, sitting):
+        """Let the service notice changed members, and list each task's act with its account or role."""
+        await MemberWatch(self.province.database).run_once()
+        tasks = self.province.database.case_queries.list_case_tasks(f"sitting:{get_id(sitting)}")
+        return sorted((one.act, one.account_id or one.role) for one in tasks)
+
+    async def read_minutes(self, sitting):
+        return " ".join((await self.province.read_paper(sitting, "council_minutes", "papers")).split())

@@ -1,0 +1,263 @@
+"""A council has the members of the day of its vote; stand-ins and chairs may change between any two steps."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from sqlalchemy import update
+
+from suyton.adapters.persistence.cases.repository import SqlCaseRepository
+from suyton.adapters.persistence.tables.bodies import AppointmentRow
+from suyton.domain.calendar import HANOI, start_of_day
+from suyton.domain.rules.terms import Station
+from tests.api.callers import do_with_retries, format_days_ahead, read_problem
+from tests.api.nominations.stages import SECRETARY
+from tests.api.rounds.bloc import list_notice_codes
+from tests.api.rounds.council import CHAIR, MEMBERS, VICE_CHAIRS, Council
+from tests.pages.page_reading import open_page, send
+from tests.pages.signing_in import open_as
+from tests.provinces.province import get_id
+
+pytestmark = pytest.mark.slow
+*STAYING, LEAVER = MEMBERS
+OUTSIDER, OTHER = "ban-dan-toc", "so-tai-chinh"
+
+
+@pytest.fixture
+async def council(own_province):
+    """The council of a province that allows stand-ins. Whatever a test does, `suyton verify` finds nothing."""
+    council = Council(own_province)
+    await council.set_rule("policy.stand_ins", "allowed")
+    yield council
+    found = own_province.database.consistency.find_violations(timedelta(0))
+    assert [one for one in found if one.subject.startswith("sitting:")] == []
+
+
+def get_name(council, account_id):
+    return council.province.database.accounts.get_account(account_id).name
+
+
+def format_now():
+    return datetime.now(UTC).isoformat()
+
+
+# --- a vote on paper ---
+
+
+@pytest.mark.parametrize("is_convened_first", [True, False])
+async def test_a_count_from_paper_has_the_members_of_the_day_of_the_vote(council, is_convened_first):
+    ids = await council.nominate("so-tu-phap")
+    sitting = await council.convene(ids) if is_convened_first else ""
+    held_at = format_now()
+    await council.relieve(CHAIR)
+    await council.appoint(OUTSIDER, (datetime.now(HANOI) + timedelta(days=1)).date().isoformat())
+    with council.province.database.engine.begin() as connection:  # that day has come
+        begins = update(AppointmentRow).filter_by(account_id=OUTSIDER, role="council_member")
+        connection.execute(begins.values(valid_from=datetime.now(UTC)))
+    await council.name_chair(OUTSIDER, *VICE_CHAIRS)
+    sitting = sitting or await council.convene(ids)
+
+    form = (await open_as(council.province.client, SECRETARY, f"{sitting}/paper-count")).form("enter_paper_count")
+    assert CHAIR in str(form)
+    refusal = await council.enter_count(sitting, ids, held_at, [OUTSIDER, *MEMBERS[1:]])
+    assert read_problem(refusal) == (422, "not_a_seat")
+    assert get_name(council, OUTSIDER) in refusal.json()["detail"]
+    assert (await council.enter_count(sitting, ids, held_at, MEMBERS)).is_success
+    await council.province.act(f"{sitting}/postponement", {"meets_at": format_days_ahead(3), "reason": "Chờ xác nhận"})
+    assert "confirm_paper_count" in (await open_as(council.province.client, SECRETARY, f"{sitting}/paper-count")).acts
+    await council.confirm_count(sitting)
+
+    minutes = await council.office.read(f"{sitting}/minutes")
+    assert (sorted(one["account_id"] for one in minutes["present"]), minutes["absent"]) == (MEMBERS, [])
+    assert not is_convened_first or [one["account_id"] for one in minutes["chaired_by"]] == [CHAIR]
+
+
+async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_appointment_was_entered_late(council):
+    ids = await council.nominate("so-tu-phap")
+    await council.name_chair(MEMBERS[5])
+    held_at = format_now()
+    await council.name_chair(MEMBERS[6])
+    sitting = await council.convene(ids)
+    assert (await council.enter_count(sitting, ids, held_at, MEMBERS)).is_success
+    await council.confirm_count(sitting)
+    assert [one["account_id"] for one in (await council.office.read(f"{sitting}/minutes"))["chaired_by"]] == [
+        MEMBERS[5]
+    ]
+
+    ids, held_at = await council.nominate("so-y-te"), format_now()
+    await council.relieve(LEAVER)
+    await council.appoint(OUTSIDER, "2025-01-01")
+    sitting = await council.convene(ids)
+    assert (await council.enter_count(sitting, ids, held_at, [*STAYING, OUTSIDER])).is_success
+    await council.confirm_count(sitting)
+    assert sorted(await council.list_seats(sitting)) == [OUTSIDER, *STAYING]
+
+
+async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(council):
+    ids, held_at = await council.nominate("so-tu-phap"), format_now()
+    with council.province.database.engine.begin() as connection:
+        connection.execute(update(AppointmentRow).filter_by(role="council_member").values(valid_from=datetime.now(UTC)))
+    sitting = await council.convene(ids)
+    assert (await council.enter_count(sitting, ids, held_at, STAYING)).is_success
+    await council.confirm_count(sitting)
+    assert sorted(await council.list_seats(sitting)) == MEMBERS
+
+
+# --- a tie ---
+
+
+async def test_a_tie_is_the_task_of_whoever_may_break_it(council):
+    sitting, ids = await council.open_vote_on_one_place(MEMBERS)
+    await council.name_chair(MEMBERS[7], *VICE_CHAIRS)
+    await council.vote(sitting, MEMBERS)
+    await council.wait_for_stage(sitting, "tied")
+    assert "tie_open" not in await list_notice_codes(await council.province.sign_in(CHAIR), sitting)
+    assert await council.list_awaited(sitting) == [("break_tie", MEMBERS[7])]
+
+    await council.relieve(MEMBERS[7])
+    assert await council.list_awaited(sitting) == [("break_tie", one) for one in VICE_CHAIRS]
+    await council.relieve(*VICE_CHAIRS)
+    assert await council.list_awaited(sitting) == [("cancel", "council_secretary")]
+    assert (await list_notice_codes(await council.province.sign_in(SECRETARY), sitting))[0] == "tie_without_chair"
+
+    await council.appoint(OUTSIDER)
+    await council.name_chair(OUTSIDER)
+    assert await council.list_awaited(sitting) == await council.list_awaited(sitting) == [("break_tie", OUTSIDER)]
+    chair = await council.province.sign_in(OUTSIDER)
+    assert await list_notice_codes(chair, sitting) == ["tie_open"]
+    assert get_name(council, OUTSIDER) in str(await council.office.read(f"/nominations/{ids[0]}/summary"))
+    assert "break_tie" in (await open_as(council.province.client, OUTSIDER, sitting)).acts
+    await do_with_retries(chair, f"{sitting}/tie", {"nomination_ids": ids[:1], "reason": "Nổi trội hơn"})
+    assert "khi đang bỏ phiếu" not in await council.read_minutes(sitting)
+
+
+async def test_the_minutes_state_the_turnout_of_each_ballot(council):
+    sitting, ids = await council.open_vote_on_one_place(STAYING, second_ballots=1)
+    await council.answer(sitting, [LEAVER])
+    await council.vote(sitting, STAYING)
+    await council.wait_for_stage(sitting, "tied")
+    await council.relieve(CHAIR)
+    assert await council.list_awaited(sitting) == [("hold_second_ballot", one) for one in VICE_CHAIRS]
+    vice_chair = await council.province.sign_in(VICE_CHAIRS[0])
+    await do_with_retries(vice_chair, f"{sitting}/second-ballot", {"closes_at": format_days_ahead(1)})
+    await council.province.act(f"{sitting}/presence-correction", {"present": MEMBERS[1:13]})
+    await council.answer(sitting, MEMBERS[13:], {ids[1]: "no"})
+    await council.vote(sitting, MEMBERS[1:13], {ids[1]: "no"})
+    await council.wait_for_stage(sitting, "concluded")
+    minutes = await council.read_minutes(sitting)
+    assert "lần 1: có mặt 14/15; số phiếu thu về: 14; ý kiến bằng văn bản: 01" in minutes
+    assert "lần 2: có mặt 12/14; số phiếu thu về: 12; ý kiến bằng văn bản: 02" in minutes
+    assert all(f"{get_name(council, LEAVER)} (lần {number})" in minutes for number in (1, 2))
+
+
+# --- stand-ins ---
+
+
+@pytest.mark.parametrize("vote_by", ["one_paper", "item_by_item"])
+async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(council, vote_by):
+    here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
+    sitting, other = await council.convene([here], vote_by=vote_by), await council.convene([elsewhere])
+    assert get_name(council, OUTSIDER) in (await open_as(council.province.client, SECRETARY, sitting)).words
+    assert (await council.record_letter(sitting, LEAVER, OUTSIDER)).is_success
+    stand_in = await council.province.sign_in(OUTSIDER)
+    assert await list_notice_codes(stand_in, sitting) == ["sitting_convened"]
+    assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]
+    paper = (await stand_in.read(f"/nominations/{here}"))["dossier"][0]["sha256"]
+    assert (await stand_in.ask(f"/documents/{paper}")).is_success
+    for hidden in (other, f"{other}/minutes", f"/nominations/{elsewhere}", "/people", "/exceptions"):
+        assert (await stand_in.ask(hidden)).is_client_error
+
+    await council.open_vote(other, MEMBERS)
+    await council.vote(other, [OUTSIDER], status=404)
+    await council.open_vote(sitting, [*STAYING, OUTSIDER])
+    if vote_by == "item_by_item":
+        await council.province.act(f"{sitting}/items/{here}/vote")
+    await council.vote(sitting, STAYING)
+    assert council.province.database.case_queries.list_ex_members_with_vote_tasks(datetime.now(UTC)) == {}
+    assert [one["act"] for one in await stand_in.read_list("/tasks")] == ["cast"]
+    assert read_problem(await stand_in.act(f"{sitting}/opinions", {"choices": {}, "rest": "yes"}))[0] == 403
+    await stand_in.do(f"{sitting}/differing-opinions", {"text": "Cần xem lại"})
+
+    client, ballot_id = council.province.client, (await stand_in.read(sitting))["ballot_id"]
+    assert "record_differing" in (await open_as(client, OUTSIDER, sitting)).acts
+    parts = ("people", "minutes", "history", "wall")
+    for url in ("/tasks", "/sittings", "/notices", f"/nominations/{here}", *(f"{sitting}/{one}" for one in parts)):
+        await open_page(client, url)
+    (form,) = (one for one in (await open_page(client, f"/ballots/{ballot_id}")).forms if "/ballots/" in one.action)
+    receipt = await send(client, form, {name: "yes" for name in form.fields if here in name})
+    await open_page(client, receipt.headers["location"])
+    await council.wait_for_stage(sitting, "concluded")
+    assert [(one["yes"], one["of"]) for one in (await stand_in.read(f"{sitting}/minutes"))["lines"]] == [(15, 15)]
+
+
+@pytest.mark.parametrize("ending", ["undone", "replaced", "member_left"])
+async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending):
+    ids = await council.nominate("so-tu-phap")
+    sitting = await council.convene(ids)
+    await council.record_letter(sitting, LEAVER, OUTSIDER)
+    stand_in = await council.province.sign_in(OUTSIDER)
+    assert (await stand_in.ask(sitting)).is_success
+    if ending == "member_left":
+        await council.relieve(LEAVER)
+    else:
+        await (
+            council.province.act(f"{sitting}/taking-back")
+            if ending == "undone"
+            else council.record_letter(sitting, LEAVER, OTHER)
+        )
+        assert await list_notice_codes(stand_in, sitting) == ["stand_in_released"]
+        await open_as(council.province.client, OUTSIDER, "/notices")
+    assert [(await stand_in.ask(path)).status_code for path in (sitting, f"/nominations/{ids[0]}")] == [404, 404]
+
+
+async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_another_sitting(council):
+    here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
+    sitting, other = await council.convene([here]), await council.convene([elsewhere])
+    await council.open_vote(other, MEMBERS)
+    await council.relieve(LEAVER)
+    assert (await council.record_letter(sitting, MEMBERS[5], LEAVER)).is_success
+    await council.vote(other, [LEAVER], status=404)
+    assert await (await council.province.sign_in(LEAVER)).read_list("/tasks") == []
+    assert "Hội đồng" in (await open_as(council.province.client, LEAVER, "/tasks")).words
+
+
+async def test_a_role_that_was_given_for_standing_in_gives_no_seat_but_a_later_appointment_does(council):
+    await council.appoint(OUTSIDER)
+    here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
+    sitting, other = await council.convene([here]), await council.convene([elsewhere])
+    assert read_problem(await council.record_letter(sitting, LEAVER, MEMBERS[5])) == (422, "stand_in_has_seat")
+    assert (await council.record_letter(sitting, LEAVER, OUTSIDER)).is_success
+    assert await council.list_seats(sitting) == await council.list_seats(other) == MEMBERS
+    await council.relieve(OUTSIDER)
+    assert len((await council.office.read(sitting))["stand_ins"]) == 1
+    await council.appoint(OUTSIDER)
+    assert await council.list_seats(sitting) == await council.list_seats(other) == [*MEMBERS, OUTSIDER]
+    assert (await council.office.read(sitting))["stand_ins"] == []
+
+
+async def test_a_role_that_was_entered_in_advance_for_the_day_of_the_sitting_gives_no_seat(council):
+    tomorrow = datetime.now(HANOI).date() + timedelta(days=1)
+    await council.appoint(OUTSIDER, tomorrow.isoformat())
+    assert (
+        await council.record_letter(await council.convene(await council.nominate("so-y-te")), LEAVER, OUTSIDER)
+    ).is_success
+    found = council.province.database.accounts.get_council_for_sitting("hoi-dong-tdkt", start_of_day(tomorrow))
+    assert [one.account_id for one in found.list_seats(Station.COUNCIL)] == MEMBERS
+
+
+async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_sitting(council, monkeypatch):
+    record = SqlCaseRepository.record_sitting
+
+    def record_as_1_3_0(self, step, notices=()):
+        facts = {name: value for name, value in step.entry.facts.items() if name != "stand_in_account"}
+        return record(self, replace(step, entry=replace(step.entry, facts=facts)), notices)
+
+    monkeypatch.setattr(SqlCaseRepository, "record_sitting", record_as_1_3_0)
+    sitting, other = [await council.convene([one]) for one in await council.nominate("so-tu-phap", "so-y-te")]
+    await council.appoint(OUTSIDER)
+    await council.record_letter(sitting, LEAVER, OUTSIDER)
+    assert await council.list_seats(other) == MEMBERS
+    await council.relieve(OUTSIDER)
+    assert (await (await council.province.sign_in(OUTSIDER)).ask(sitting)).is_success
+    await council.appoint(OUTSIDER)
+    assert await council.list_seats(other) == [*MEMBERS, OUTSIDER]
