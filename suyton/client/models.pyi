@@ -306,7 +306,7 @@ SittingStage: TypeAlias = Literal['new', 'convened', 'voting', 'tied', 'conclude
 class SittingWithActs(Sitting): next_acts: list[ActLink]
 SourceKind: TypeAlias = Literal['crl', 'ocsp']
 class StageTime(TypedDict): stage: NominationStage; working_days: int; limits: list[int]; stays: int; late: int
-class StateStandIn(TypedDict): member_id: str; account_id: str; name: str; number: str; dated_on: str; paper: DocumentReference | None; came: bool
+class StateStandIn(TypedDict): member_id: str; account_id: str; name: str; number: str; dated_on: str; paper: DocumentReference | None; came: bool; ends_with_own_seat: bool
 class Stated(TypedDict): path: str; code: str; facts: list[list[str]]; papers: list[str]; source: str; confirmed: bool; phrase: str; note: str; its_own: bool; name_vi: str; name_en: str; origin: Origin; checked_against: str; is_text_amended: bool
 Station: TypeAlias = Literal['bloc', 'unit_decision', 'appraisal', 'standing_committee', 'council', 'opinions', 'decision', 'forwarding']
 class Stop(TypedDict): station: Station; standing: ExplanationStanding; rules: list[Line]
