@@ -58,11 +58,12 @@ from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
 from suyton.domain.round.score_table import FinalScore, ScoreLine, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import Station
-from suyton.domain.sitting.announcements import announce_sitting
+from suyton.domain.sitting.announcements import announce_sitting, announce_tie
 from suyton.domain.sitting.notices import SittingNotices
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
+from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Opinion, StandIn
 from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from suyton.ports import Notice
@@ -242,6 +243,8 @@ def member_notices():
     stand_in = StandIn(
         convened.seats[0].account_id, "thay", "Người dự thay", "1/GUQ", NOW.date(), cases.build_document("other")
     )
+    tied = replace(voting, stage=SittingStage.TIED, tally=tally(LineResult.TIE_OPEN), seats=())
+    yield from announce_tie(tied, list_open_tasks(tied), NOW)
     yield from announce_sitting(replace(convened, stand_ins=(stand_in,)), Step(convened, step.entry))
     yield from announce_sitting(convened, Step(replace(convened, stage=SittingStage.CONCLUDED), step.entry))
     for reason in ("", UNCOUNTED, "Không đủ phiếu"):

@@ -93,6 +93,13 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
     assert sorted(await council.list_seats(sitting)) == [OUTSIDER, *STAYING]
 
 
+async def test_a_member_who_later_stands_in_was_still_a_member_at_an_earlier_vote(council):
+    (ids, other), held_at = [await council.nominate(one) for one in ("so-tu-phap", "so-y-te")], format_now()
+    await council.relieve(LEAVER)
+    assert (await council.record_letter(await council.convene(other), CHAIR, LEAVER)).is_success
+    assert (await council.enter_count(await council.convene(ids), ids, held_at, MEMBERS)).is_success
+
+
 async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(council):
     ids, held_at = await council.nominate("so-tu-phap"), format_now()
     with council.province.database.engine.begin() as connection:

@@ -58,11 +58,11 @@ def _is_membership(council_id: str) -> ColumnElement[bool]:
     return and_(AppointmentRow.role == Role.COUNCIL_MEMBER, AppointmentRow.scope_id == council_id)
 
 
-def _map_starts_of_memberships(session: Session, council_id: str, at: datetime) -> dict[str, datetime]:
-    """Map the id of each account that holds a member's role at ``at`` to when that role began."""
-    query = select(AppointmentRow.account_id, AppointmentRow.valid_from).where(_is_membership(council_id))
-    not_ended = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
-    return dict(session.execute(query.where(AppointmentRow.valid_from <= at, not_ended)).all())
+def _map_memberships(session: Session, council_id: str, at: datetime) -> dict[str, Appointment]:
+    """Map the id of each account that holds a member's role at ``at`` to that appointment."""
+    query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow))
+    found = ((id_, Appointment(*one)) for id_, one in session.execute(query.where(_is_membership(council_id))))
+    return {id_: one for id_, one in found if one.is_live(at)}
 
 
 class EnteredAppointment(NamedTuple):
@@ -96,13 +96,13 @@ def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
 def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Council:
     """Return the council without seats for those who were given a member's role only in order to stand in."""
     letters = [*_list_letters(session)]
-    starts = _map_starts_of_memberships(session, council.id, at) if letters else {}
-    letters = [(id_, recorded_at) for id_, recorded_at in letters if id_ in starts]
-    council = council.with_stand_ins({id_ for id_, recorded_at in letters if starts[id_] <= recorded_at})
+    held = _map_memberships(session, council.id, at) if letters else {}
+    letters = [(id_, recorded_at) for id_, recorded_at in letters if id_ in held]
+    council = council.with_stand_ins({id_ for id_, recorded_at in letters if held[id_].is_live(recorded_at)})
     for id_, recorded_at in letters:
         # A role may have been entered in advance, to begin on the day of the sitting.
-        entered = list_entered_appointments(session, council.id, id_) if recorded_at < starts[id_] else ()
-        if any(one.at <= recorded_at and start_of_day(one.begins_on) == starts[id_] for one in entered):
+        entered = list_entered_appointments(session, council.id, id_) if recorded_at < held[id_].valid_from else ()
+        if any(one.at <= recorded_at and start_of_day(one.begins_on) == held[id_].valid_from for one in entered):
             council = unseat_if_surplus(council, session.get_one(CouncilRow, council.id).seats, id_)
     return council
 
@@ -129,7 +129,7 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
 def find_council_for_tie(session: Session, sitting: Sitting, at: datetime) -> Council | None:
     """Return the members who have a post, if the sitting is tied. Their names are those of their appointment."""
     row = session.get(CouncilRow, sitting.council_id) if sitting.stage is SittingStage.TIED else None
-    if row is None or not (members := _map_starts_of_memberships(session, row.id, at)):
+    if row is None or not (members := _map_memberships(session, row.id, at)):
         return None
     names = {seat.account_id: seat.name for seat in row.seats if seat.account_id in members}
     return sync_council_members(from_row(row, Council), names)
