@@ -171,6 +171,8 @@ async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(c
     assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]
     paper = (await stand_in.read(f"/nominations/{here}"))["dossier"][0]["sha256"]
     assert (await stand_in.ask(f"/documents/{paper}")).is_success
+    assert await stand_in.read_list("/history", nomination_id=here)
+    assert await stand_in.read_list("/history", nomination_id=elsewhere) == []
     for hidden in (other, f"{other}/minutes", f"/nominations/{elsewhere}", "/people", "/exceptions"):
         assert (await stand_in.ask(hidden)).is_client_error
 

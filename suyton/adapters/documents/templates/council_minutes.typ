@@ -4,6 +4,7 @@
 
 #let there = facts.attendance
 #let vote = facts.vote
+#let several = facts.ballots.len() > 1
 
 #letterhead(facts.letterhead)
 #title-block("BIÊN BẢN", "Họp " + facts.council + "\nxét, đề nghị khen thưởng")
@@ -72,13 +73,13 @@
 
 #section-title("III. KẾT QUẢ BỎ PHIẾU")
 #if facts.lines.len() == 0 { para("Không có trường hợp nào được bỏ phiếu.") } else { para(
-  "Số thành viên làm căn cứ tính tỷ lệ: "
+  if several { "Ở lần bỏ phiếu đầu, số" } else { "Số" }
+    + " thành viên làm căn cứ tính tỷ lệ: "
     + vote.electorate
     + "; số người bỏ phiếu tối thiểu: "
     + vote.quorum_needed
     + if facts.vote_by == "item_by_item" { ". Bỏ phiếu từng trường hợp." } else { ". Bỏ phiếu một lần cho cả danh sách." },
 ) }
-#let several = facts.ballots.len() > 1
 #for (nth, one) in facts.ballots.enumerate(start: 1) {
   para(
     "Bỏ phiếu lần "
