@@ -107,7 +107,7 @@ class Hand:
     async def tasks(self) -> str:
         """What the home of this person lists, in words."""
         await self.open("/tasks")
-        return "\n".join(await self.page.locator("main tbody").all_inner_texts())
+        return "\n".join(await self.page.locator("main :is(tbody, .next-step)").all_inner_texts())
 
 
 @asynccontextmanager

@@ -24,7 +24,7 @@ async def test_adopting_is_not_the_main_step_while_cross_checks_are_missing(popu
     await sign_in(visitor, LEADER)
     home = (await visitor.get("/tasks")).text
     assert "Còn 3 đơn vị chưa được chấm chéo" in home
-    assert '<a class="button" href="/rounds/2021.noi-chinh/scores' in home
+    assert ("/rounds/2021.noi-chinh/checks" in home, "/rounds/2021.noi-chinh/scores" in home) == (True, False)
     page = (await visitor.get("/rounds/2021.noi-chinh")).text
     assert '<a class="button main stretch" href="/rounds/2021.noi-chinh/checks"' in page
     assert '<button type="submit">Chốt điểm' in (await visitor.get("/rounds/2021.noi-chinh/scores")).text
