@@ -13,16 +13,19 @@ import click
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import DataFileFault, RulePacks
+from suyton.adapters.rules.defaults import list_unreached_awards
 from suyton.adapters.rules.describing import describe_edition, list_award_routes
 from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.reference_page import render_reference_page
+from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.cli.base import CommandGroup, exit_on_errors, get_console_language, language_option, var_option
 from suyton.cli.database_location import locate_database
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.case_types import PROCEDURES
 from suyton.domain.rules.edition import Difference, Stated, list_edition_differences
+from suyton.domain.rules.leniency import list_leniencies
 from suyton.domain.rules.terms import Ratio
 from suyton.process import CannotStart
 from suyton.settings import SettingsFault
@@ -111,8 +114,10 @@ def check_packs(path: Path | None, overlay: str, province_id: str, home: Path) -
                 raise NotInPacksError(f"{path}: name one province's file that ends in .toml, or a folder with packs/.")
             path, overlay = None, str(path)
         packs = _load_packs(overlay, province_id, home, path)
-        faults = list(list_rule_faults(packs, datetime.now(HANOI).date(), _read_bloc_ids(province_id, home)))
-    for line in (*_describe_packs(packs), *(f"✗ {one}" for one in faults)):
+        today = datetime.now(HANOI).date()
+        faults = list(list_rule_faults(packs, today, _read_bloc_ids(province_id, home)))
+    warnings = (f"! {one}" for one in _list_warnings(packs, today))
+    for line in (*_describe_packs(packs), *warnings, *(f"✗ {one}" for one in faults)):
         click.echo(line)
     if faults:
         click.get_current_context().exit(1)
@@ -128,6 +133,21 @@ def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | 
         language = get_console_language()
         wording = load_wording_with_awards(language, packs.list_source_packs())
         yield f"{conflict.facts['path']}: {wording.format_message(language, f'error.{conflict.code}', **conflict.facts)}"
+
+
+def _list_warnings(packs: RulePacks, today: date) -> Iterator[str]:
+    """Yield the awards that a default does not reach, then the routes and deciders that are more lenient than the law."""
+    current = {one.id for one in packs.list_editions() if not one.has_ended_by(today)}
+    unreached: dict[tuple[str, str], dict[str, None]] = {}
+    for pack in packs.list_source_packs():
+        for one in list_unreached_awards(pack) if pack.edition_id in current else ():
+            unreached.setdefault((one.default_path, one.why), {})[one.award_id] = None
+    language = get_console_language()
+    wording = load_wording_with_awards(language, packs.list_source_packs())
+    for (path, why), award_ids in unreached.items():
+        yield f"{path}: {wording.format_message(language, f'default_not_reached.{why}', ids=', '.join(award_ids))}"
+    for found in list_leniencies((one for one in packs.packs() if one.pack_id in current), load_legal_procedures()):
+        yield wording.format_message(language, f"leniency.{found.kind}", **found.facts)
 
 
 def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:

@@ -24,12 +24,14 @@ from suyton.domain.undo_links import LinkedAct
 
 
 class ExceptionSource(StrEnum):
-    """Where an audit exception is found: in an audit entry, a late dossier, a missed deadline or an allowance."""
+    """Where an audit exception is found: in an audit entry, a late dossier, a missed deadline, an allowance or a rule."""
 
     AUDIT_ENTRY = "audit_entry"
     LATE_DOSSIER = "late_dossier"
     MISSED_DEADLINE = "missed_deadline"
     ALLOWANCE = "allowance"
+    NO_COUNCIL = "no_council"
+    LOWER_DECIDER = "lower_decider"
 
 
 DECLARED_DEPARTURES: tuple[tuple[str, Departure], ...] = (
@@ -96,13 +98,13 @@ class AuditException:
     source: ExceptionSource
     """What shows it. It decides which of the optional fields are filled."""
     at: datetime
-    """When the act was done, the dossier arrived, the deadline passed or the excess was explained."""
+    """When the act was done, the dossier arrived, the deadline passed, the excess was explained or the case began."""
     chain: str
     """The case, as `type:id`."""
     entry: SealedEntry | None = None
     """The audit entry of the act."""
     details: Mapping[str, str] = field(default_factory=dict)
-    """The facts of the audit entry that say what was unusual."""
+    """The facts of the audit entry that say what was unusual, or the clause that a lenient rule falls short of."""
     undoes: LinkedAct | None = None
     """For an undo, the act that it undid."""
     undone_by: LinkedAct | None = None

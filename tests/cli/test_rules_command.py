@@ -10,8 +10,9 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.describing import describe_edition
 from suyton.cli.rules import RulePrinter
 from suyton.wording import LANGUAGES
+from tests.adapters.rules.own_awards import write_rules
 from tests.architecture.source import ROOT
-from tests.factories.blanks import FLAG
+from tests.factories.blanks import FLAG, MERIT
 
 pytestmark = pytest.mark.slow
 
@@ -47,6 +48,46 @@ def test_check_says_of_each_pack_its_days_hash_awards_and_what_nobody_read(capsy
     assert not re.search(r", (\d+) of \1 provisions unconfirmed$", lines[1])
     assert lines[-1].startswith("✓ calendar: 2023 to 2030, ")
     assert "swapped days known to 2026, after that a working day is counted without" in lines[-1]
+
+
+def check_file(capsys, tmp_path, *rules):
+    """Return the warnings about a valid file."""
+    (file := tmp_path / "own.toml").write_text(write_rules(*rules), "utf-8")
+    return [line for line in _told(capsys, "check", str(file)).splitlines() if line.startswith("! ")]
+
+
+def test_check_names_the_awards_that_a_default_does_not_reach_and_why(capsys, tmp_path):
+    own = f'award.{MERIT}.council_ballot.threshold = {{ value = "3/5"}}'
+    stricter, set_apart = check_file(capsys, tmp_path, 'default.council_ballot.threshold = { value = "4/5"}', own)[::-1]
+    assert set_apart.startswith("! default.council_ballot.threshold: ")
+    assert set_apart.endswith(f": {MERIT}.")
+    assert stricter.endswith(": provincial_emulation_fighter, national_emulation_fighter.")
+    assert set_apart.split(": ")[1] != stricter.split(": ")[1]
+
+
+@pytest.mark.parametrize(
+    ("award_id", "rules", "clause"),
+    [
+        (FLAG, ['route.merit = { stations = ["bloc", "appraisal", "decision"]}'], "Nghị định"),
+        (
+            "provincial_emulation_fighter",
+            ['route.merit = { stations = ["appraisal", "standing_committee", "decision"]}'],
+            "Điều 30 khoản 7",
+        ),
+        (
+            "excellent_labour_collective",
+            ['decided_by = { value = "unit_head"}', 'route.merit = { stations = ["unit_decision"]}'],
+            "Điều 79 khoản 4",
+        ),
+    ],
+)
+def test_check_accepts_but_names_a_route_or_decider_below_the_law(capsys, tmp_path, award_id, rules, clause):
+    (warning,) = check_file(capsys, tmp_path, *(f"award.{award_id}.{one}" for one in rules))
+    assert clause in warning
+
+
+def test_check_does_not_warn_of_a_certificate_without_the_council(capsys, tmp_path):
+    assert check_file(capsys, tmp_path, f'award.{MERIT}.route.merit = {{ stations = ["appraisal", "decision"]}}') == []
 
 
 def test_check_prints_the_one_fault_with_file_key_and_what_is_allowed(capsys, rule_files):

@@ -7,6 +7,7 @@ from api.services.visibility import CENTRAL_ROLES
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
 
@@ -21,4 +22,6 @@ def find_procedure_departures(
     if not visibility.everything:  # leave out what the reader sees through a unit of another province
         unit_ids = tuple(sorted(database.case_queries.list_unit_ids(visibility.province_ids)))
         visibility = Visibility(everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids)
-    return database.exceptions.find_procedure_departures(replace(filters, visible_to=visibility), kinds)
+    return database.exceptions.find_procedure_departures(
+        replace(filters, visible_to=visibility), kinds, load_legal_procedures()
+    )

@@ -32,10 +32,12 @@ from suyton.adapters.rules.own import (
     list_required_paper_kinds,
     list_valid_routes,
 )
+from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import get_request_name
 from suyton.domain.rules.edition import Edition, Origin, Stated, find_edition_in_force, list_edition_differences
+from suyton.domain.rules.leniency import list_leniencies
 from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX
 from suyton.domain.units.own_rule_requests import (
     OWN_RULE_REQUESTS,
@@ -73,6 +75,7 @@ def list_rule_packs(ctx: SignedIn) -> Response:
         conflicts=[
             ctx.format_domain_error(one) for one in ctx.rules_in_force.list_conflicts(ctx.today, _list_bloc_ids(ctx))
         ],
+        leniencies=list_leniencies([rulebook], load_legal_procedures()),
         by_file=[
             one for one in edition.provisions if one.origin is Origin.FILE and one.award_id not in edition.own_award_ids
         ],

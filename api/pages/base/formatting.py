@@ -313,7 +313,8 @@ class PageFormatter:
             bloc = self.name_lookup.get_bloc_name(rule.removeprefix(BLOC_SCALE_PREFIX))
             return bloc if is_short else f"{self.get_label('rule_group', 'bloc_score_maximum')}: {bloc}"
         head, _, key = rule.rpartition(".")
-        vocabulary = {"route": "kind", "prize": "subject_kind", "unit_cut_off": "unit_kind"}.get(head, "rule_name")
+        vocabularies = {"route": "kind", "prize": "subject_kind"}
+        vocabulary = "unit_kind" if head.endswith("_cut_off") else vocabularies.get(head, "rule_name")
         name = self.get_label(vocabulary, key)
         if is_short or head in {"", "limit", "policy", "money", "general"}:
             return name

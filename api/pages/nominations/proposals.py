@@ -201,6 +201,7 @@ def _render_proposal_form(
         printed=format_printed_name(ctx, candidature),
         last_day=ctx.container.database.movements.find_last_day(candidature)
         or find_cut_off_day(cut_off, candidature.year, requirements.rulebook),
+        unconfirmed_last_day=requirements.rule.find_unconfirmed_last_day(candidature.kind, unit_kind, candidature.year),
         year_name=ctx.format_award_year(
             candidature.year, requirements.rulebook.counts_school_years(candidature.kind, unit_kind)
         ),

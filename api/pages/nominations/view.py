@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from datetime import datetime
+from datetime import date, datetime
 from functools import cached_property
 from urllib.parse import urlencode
 
@@ -211,6 +211,13 @@ class NominationView:
     def is_appraisal_next_task(self) -> bool:
         """Whether the user's first task on this case is the appraisal; the page then shows the dossier first."""
         return any(one.act == NominationAct.PASS_APPRAISAL for one in self.own_tasks[:1])
+
+    @property
+    def unconfirmed_last_day(self) -> date | None:
+        case = self.nomination
+        if case.stage is not NominationStage.IN_APPRAISAL:
+            return None
+        return self.rulebook.award(case.award_id).find_unconfirmed_last_day(case.kind, case.unit_kind, case.year)
 
     @cached_property
     def stage_explanation(self) -> Explanation:

@@ -6,7 +6,14 @@ from typing import Any, TypeVar, cast
 
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_LIMITS, UNIT_CUT_OFF
+from suyton.adapters.rules.tables import (
+    BALLOT_KEYS,
+    CALENDAR_DAY_LIMITS,
+    CORE_LIMITS,
+    UNCONFIRMED_CUT_OFF,
+    UNIT_CUT_OFF,
+    UNRETURNED_OPINIONS,
+)
 from suyton.adapters.rules.values import split_opinion_bodies
 from suyton.adapters.rules.working_calendar import WorkingCalendar
 from suyton.domain.authority import Role
@@ -47,11 +54,12 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
     }
     policy = {name: str(found.value) for name, found in _list_provisions_under(pack, "policy.")}
     school_years = pack.provisions.get("policy.school_year_units")
+    unreturned = Unreturned(policy.get(UNRETURNED_OPINIONS, Unreturned.AGAINST))
     return Rulebook(
         pack_id=pack.edition_id,
         pack_sha256=sha256,
         chosen_because=pack.because,
-        awards=tuple(_build_award_rule(pack, award) for award in pack.awards),
+        awards=tuple(_build_award_rule(pack, award, unreturned) for award in pack.awards),
         **{name: limits.pop(name) for name in CORE_LIMITS},
         days_off=calendar.days_off,
         days_worked=calendar.days_worked,
@@ -67,7 +75,7 @@ def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebo
         fund=policy.get("fund", ""),
         unproven=Unproven(policy.get("unproven", Unproven.NOTE)),
         stand_ins=StandIns(policy.get("stand_ins", StandIns.REFUSED)),
-        unreturned_opinions=Unreturned(policy.get("unreturned_opinions", Unreturned.AGAINST)),
+        unreturned_opinions=unreturned,
         voting_form=VotingForms(policy.get("voting_form", VotingForms.CHOSEN)),
         equal_scores=EqualScores(policy.get("equal_scores", EqualScores.SHARED)),
         equal_scores_group=policy.get("equal_scores_group", ""),
@@ -83,7 +91,7 @@ def find_award_provision(pack: Pack, award_id: str, key: str) -> Provision | Non
     return its_own or pack.provisions.get(f"default.{key}")
 
 
-def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
+def _build_award_rule(pack: Pack, award: AwardName, unreturned: Unreturned) -> AwardRule:
     def find_provision_value(key: str) -> object:
         found = find_award_provision(pack, award.id, key)
         return found.value if found else None
@@ -92,6 +100,7 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
     # Each list below scans the provisions, so leave out those of other awards first.
     prefixes = base, "default."
     pack = replace(pack, provisions={path: one for path, one in pack.provisions.items() if path.startswith(prefixes)})
+    counts_all_members = bool(find_provision_value(f"council_ballot.{UNRETURNED_OPINIONS}"))
     return AwardRule(
         id=award.id,
         name_vi=str(find_provision_value("given_name") or award.name_vi),
@@ -124,6 +133,8 @@ def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
         unit_cut_offs=tuple(
             cast(CutOff, found) for kind in UnitKind if (found := find_provision_value(f"{UNIT_CUT_OFF}.{kind}"))
         ),
+        unconfirmed_cut_offs=tuple(_list_provision_values_of_type(pack, f"{base}{UNCONFIRMED_CUT_OFF}.", CutOff)),
+        counts_all_members=counts_all_members if unreturned is Unreturned.LEFT_OUT else None,
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
         units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
         publication=cast(int | None, find_provision_value("publication")),

@@ -1,18 +1,24 @@
 """Validates a complete pack, after its files, base pack and overlay have been merged."""
 
 from itertools import pairwise
+from math import inf
 from typing import cast
 
 from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.merging import resolve_former_names
 from suyton.adapters.rules.pack import AwardName, Overlay, Pack
-from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS
+from suyton.adapters.rules.provision import Provision, Provisions
+from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS, UNRETURNED_OPINIONS
 from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.authority import Role
 from suyton.domain.rules.allowance import Allowance
+from suyton.domain.rules.leniency import LegalProcedure
+from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import (
     LAST_STATION_BY_AUTHORITY,
+    Citation,
     Condition,
+    CutOff,
     EqualScores,
     Ground,
     PaperForm,
@@ -21,6 +27,7 @@ from suyton.domain.rules.terms import (
     Recusal,
     Route,
     Station,
+    Unreturned,
     find_route_error,
 )
 
@@ -70,11 +77,59 @@ def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
 def find_stricter_law(pack: Pack, path: str, own_value: object) -> Provision | None:
     _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
     law = find_award_provision(pack, award_id, key) if award_id else pack.provisions.get(path)
-    if law is None or not law.citation.source.startswith(BINDING_CITATION_PREFIXES):
+    if law is None or not _get_binding_source(law):
         return None
     if key.endswith("dossier"):
         return law if set(cast(Papers, law.value)) - set(cast(Papers, own_value)) else None
     return law if _is_weaker_than_law(own_value, law.value) else None
+
+
+def _get_binding_source(provision: Provision | None) -> str:
+    source = provision.citation.source if provision else ""
+    return source if source.startswith(BINDING_CITATION_PREFIXES) else ""
+
+
+def is_looser(key: str, value: object, other: object) -> bool:
+    """Return whether a value of a key in ``[default]`` asks for less than another.
+
+    Keys without an order, such as ``tie`` and ``form``, are never looser.
+    """
+    match key.rpartition(".")[2], value, other:
+        case "quota", int() | None, int() | None:
+            return (value or inf) > (other or inf)
+        case "publication", int(), int():
+            return value < other
+        case "candidates", _, _:
+            return value is CandidateRule.ANY_MEMBER and other is CandidateRule.TOP_SCORER
+        case "signed_for_by", tuple(), tuple():
+            return bool({*value} - {*other, Role.CHAIRMAN})
+        case _, CutOff(), CutOff():
+            return (value.years_later, value.month, value.day) > (other.years_later, other.month, other.day)
+    return _is_weaker_than_law(value, other)
+
+
+def read_legal_procedure(national_pack: Pack, award_id: str) -> LegalProcedure:
+    """Read who must decide an award, and whether the council must vote: it must if a decree sets its threshold."""
+    decider = national_pack.provisions[f"award.{award_id}.decided_by"]
+    threshold = find_award_provision(national_pack, award_id, "council_ballot.threshold")
+    is_decided_by_unit = LAST_STATION_BY_AUTHORITY[str(decider.value)] is Station.UNIT_DECISION
+    council_source = "" if is_decided_by_unit else _get_binding_source(threshold)
+    return LegalProcedure(council_source, str(decider.value), _get_binding_source(decider))
+
+
+def keep_silent_members_in_count(own: Provisions, national_pack: Pack) -> dict[str, Provision]:
+    """If a province leaves silent members out, exempt each award whose threshold a decree takes over all members."""
+    policy = own.get(f"policy.{UNRETURNED_OPINIONS}")
+    if policy is None or policy.value is not Unreturned.LEFT_OUT:
+        return {}
+    sources = {one.id: read_legal_procedure(national_pack, one.id).council_source for one in national_pack.awards}
+    return {
+        f"award.{award_id}.council_ballot.{UNRETURNED_OPINIONS}": Provision(
+            Unreturned.AGAINST, Citation(source, confirmed=False)
+        )
+        for award_id, source in sources.items()
+        if source
+    }
 
 
 def _is_weaker_than_law(own_value: object, law: object) -> bool:

@@ -5,7 +5,7 @@ from dataclasses import MISSING, Field, fields, is_dataclass
 
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
+from suyton.adapters.rules.tables import LAST_YEAR_UNTIL, UNCONFIRMED_CUT_OFF
 from suyton.domain.hashing import hash_text
 from suyton.domain.rules.edition import Origin
 from suyton.domain.rules.terms import BaseWage
@@ -50,7 +50,7 @@ def serialize_pack(pack: Pack) -> str:
 def affects_case_judgement(path: str, provision: Provision) -> bool:
     """Return whether a provision affects how a case is judged; an entered base wage applies by date instead."""
     is_entered = isinstance(provision.value, BaseWage) and provision.origin is Origin.PAGE
-    return path not in UNHASHED_PATHS and not is_entered
+    return path not in UNHASHED_PATHS and not is_entered and f".{UNCONFIRMED_CUT_OFF}." not in path
 
 
 def _to_json_value(value: object) -> object:

@@ -20,6 +20,7 @@ from suyton.adapters.rules.checks import (
     check_overlay_not_weaker,
     check_pack_complete,
     find_stricter_law,
+    keep_silent_members_in_count,
 )
 from suyton.adapters.rules.describing import ORDER_CLASSES, describe_provision
 from suyton.adapters.rules.fingerprint import affects_case_judgement
@@ -346,6 +347,7 @@ def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], national_pack: Pack) -
         ours |= _expand_rule_to_provisions(one, pack, national_pack)
     own = Overlay("", "", "", {path: found for path, found in ours.items() if found})
     check_overlay_not_weaker(national_pack, own)
+    ours |= keep_silent_members_in_count(own.provisions, national_pack)
     merged = {path: found for path, found in {**pack.provisions, **ours}.items() if found}
     if merged == pack.provisions:
         return pack

@@ -206,6 +206,9 @@ AWARD = TableSpec(
         "decided_by": _value("Who decides.", _one_of(terms.LAST_STATION_BY_AUTHORITY)),
         "dossier": _value("The papers that a nomination needs.", PAPERS),
         "cut_off": KeySpec("The last day to send a year's dossier.", LAST_DAY),
+        tables.UNCONFIRMED_CUT_OFF: _each(
+            "An earlier last day for this kind of unit that only causes a warning.", terms.UnitKind, LAST_DAY
+        ),
         "route": _each("The route for this kind; with `_within`, for a unit's people and teams.", values.ROUTES, ROUTE),
         "requirement": _each("A condition that must hold on every ground.", [ANY_NAME], CONDITION),
         "ground": _each("One of the alternative grounds for the award.", [ANY_NAME], GROUND),
@@ -226,7 +229,7 @@ _POLICY_MEANINGS = {
     "silence": "What follows if a consulted agency does not answer.",
     "unproven": "Whether a claim that the record does not prove may pass with a reason.",
     "stand_ins": "Whether a council member may send somebody else.",
-    "unreturned_opinions": "How a written opinion counts that is never returned.",
+    "unreturned_opinions": "How a written opinion counts that is never returned, unless a decree counts all members.",
     "voting_form": "Whether the council votes on one paper or item by item.",
     "equal_scores": "How units with equal totals are placed.",
     "rules_by": "Which date selects the pack for a year's merit outside a bloc.",
@@ -285,7 +288,9 @@ RULE_FILE = TableSpec(
         "overlay": KeySpec("The head of a province's file.", TableSpec(_OVERLAY_HEADER, "Overlay")),
         "pack": KeySpec("The head of a national pack.", TableSpec(_PACK_HEADER, "Pack")),
         "award": _each("The rules of one award.", [ANY_NAME], AWARD),
-        "default": KeySpec("The rules for all awards that do not have their own.", DEFAULTS),
+        "default": KeySpec(
+            "The rules for every award for which the file sets none. They never loosen a pack's rule.", DEFAULTS
+        ),
         "policy": KeySpec("How the province works.", POLICIES),
         "general": _each("A rule across awards. It applies if it is there.", terms.GeneralRuleId, GENERAL_RULE),
         "limit": KeySpec("", TableSpec(dict.fromkeys(_LIMITS, _value("A time limit, or the score scale.", COUNT)))),

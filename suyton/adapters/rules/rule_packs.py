@@ -7,8 +7,14 @@ from functools import cache
 from pathlib import Path
 
 from suyton.adapters.rules.assembling import build_rulebook
-from suyton.adapters.rules.checks import check_distinct_start_dates, check_overlay_not_weaker, check_pack_complete
+from suyton.adapters.rules.checks import (
+    check_distinct_start_dates,
+    check_overlay_not_weaker,
+    check_pack_complete,
+    read_legal_procedure,
+)
 from suyton.adapters.rules.conflicts import Conflict, list_conflicts
+from suyton.adapters.rules.defaults import tighten_packs
 from suyton.adapters.rules.describing import describe_edition
 from suyton.adapters.rules.merging import apply_overlay, merge_packs_with_bases
 from suyton.adapters.rules.own import apply_allowed_rules
@@ -22,6 +28,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules import choice
 from suyton.domain.rules.edition import Edition, extract_own_suffix, extract_pack_name, get_edition
+from suyton.domain.rules.leniency import LegalProcedures
 from suyton.domain.rules.own import OwnAward, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, RulesBy
@@ -72,7 +79,7 @@ class RulePacks:
             if own.suffix != ".toml":
                 own = home / "overlays" / f"{overlay}.toml"
             province = read_overlay(own)
-            packs = apply_overlay(packs, province)
+            packs = tighten_packs(apply_overlay(packs, province), national_packs)
             for pack in national_packs:
                 check_overlay_not_weaker(pack, province)
             for pack in packs:
@@ -230,6 +237,12 @@ def _load_packs_from_folder(home: Path) -> tuple[Pack, ...]:
 @cache
 def _load_built_in_packs() -> tuple[Pack, ...]:
     return _load_packs_from_folder(BUILT_IN_RULES_DIR)
+
+
+@cache
+def load_legal_procedures() -> LegalProcedures:
+    packs = _load_built_in_packs()
+    return {(pack.id, award.id): read_legal_procedure(pack, award.id) for pack in packs for award in pack.awards}
 
 
 @cache

@@ -76,6 +76,9 @@ ROLES_IN_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
 POLICY_TEXTS = ("fund", "equal_scores_group")
 UNIT_CUT_OFF = "unit_cut_off"
 """The table of last days by kind of unit, for one award or as a default."""
+UNCONFIRMED_CUT_OFF = "unconfirmed_cut_off"
+"""The table of last days, by kind of unit, that only cause a warning."""
+UNRETURNED_OPINIONS = "unreturned_opinions"
 LAST_YEAR_UNTIL = "policy.last_year_until"
 """The policy for how long pages still show the previous year. It affects no case."""
 
@@ -112,6 +115,7 @@ def parse_award_provisions(award: Section) -> ProvisionsByPath:
         table = award.get_table("cut_off")
         found[table.path] = read_provision(table, values.parse_submission_deadline(table))
     found |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline)
+    found |= _parse_table_entries(award, UNCONFIRMED_CUT_OFF, values.parse_unit_deadline)
     found |= _parse_table_entries(award, "prize", values.parse_prize)
     found |= _parse_table_entries(award, "route", values.parse_route)
     found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)

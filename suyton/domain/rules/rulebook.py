@@ -149,6 +149,12 @@ class AwardRule:
     publication_after_council: int | None = None
     """Working days for which a name is published after those opinions. It replaces ``publication``."""
     allowances: tuple[Allowance, ...] = ()
+    unconfirmed_cut_offs: tuple[CutOff, ...] = ()
+    """Earlier deadlines for some kinds of unit that may apply. They cause a warning, but make no dossier late."""
+    counts_all_members: bool | None = None
+    """Whether a decree counts the council's vote over all members, although the province leaves silent ones out.
+    None if the province leaves nobody out, and in the rules that older cases carry.
+    """
 
     def list_conditions(self, kind: CommendationKind, ground_id: str) -> list[Condition]:
         """List the requirements for this kind of commendation, and the conditions of one ground."""
@@ -235,6 +241,14 @@ class AwardRule:
         """Return the submission deadline for a kind of commendation and of unit, or None."""
         found = next((one for one in self.unit_cut_offs if one.unit_kind is unit_kind), self.cut_off)
         return found if found and kind in found.kinds else None
+
+    def find_unconfirmed_last_day(self, kind: CommendationKind, unit_kind: UnitKind | None, year: int) -> date | None:
+        """Return the unconfirmed deadline for a kind of unit, if it is earlier than the one that makes a dossier late."""
+        binding = self.cut_off_for(kind, unit_kind)
+        days = (
+            one.day_of(year) for one in self.unconfirmed_cut_offs if one.unit_kind is unit_kind and kind in one.kinds
+        )
+        return next((day for day in days if binding is None or day < binding.day_of(year)), None)
 
     @property
     def decided_by_source(self) -> Citation:
@@ -356,6 +370,14 @@ class Rulebook:
 
     def counts_school_years(self, kind: CommendationKind, unit_kind: UnitKind | None) -> bool:
         return kind is CommendationKind.MERIT and unit_kind in self.school_year_units
+
+    def leaves_out_silent_members(self, award_ids: Iterable[str]) -> bool:
+        """Return whether a council's count on these awards leaves out the members who gave no opinion.
+
+        A ballot has one electorate, so one award that needs all members keeps them in for the others too.
+        """
+        needs_all = any(one.counts_all_members for one in self.only(award_ids).awards)
+        return self.unreturned_opinions is Unreturned.LEFT_OUT and not needs_all
 
     def limit(self, name: str) -> Limit | None:
         return self.limits.get(name)

@@ -40,8 +40,11 @@ class CaseRules:
         )
         names = (one.name for one in fields(ballot) if one.name != "citation")
         policies = ("voting_form", "stand_ins", "unreturned_opinions")
+        # An award that needs all members must not change the count of an older case, which leaves silent ones out.
+        needs_all = self.award.counts_all_members
         return {
             **{(name, "", ""): getattr(self.rulebook, name) for name in policies},
+            **({} if needs_all is False else {("counts_all_members", "", ""): needs_all}),
             **{(name, self.award_id, ""): getattr(ballot, name) for name in names},
         }
 

@@ -412,7 +412,7 @@ class Unreturned(StrEnum):
     AGAINST = "against"
     """It does not count in favour, and its member stays in the electorate."""
     LEFT_OUT = "left_out"
-    """Its member is left out of the electorate. No legal source says so, but a province may choose it."""
+    """Its member is left out of the electorate. A province may choose this, unless a decree counts all members."""
 
 
 class VoteBy(StrEnum):

@@ -8,7 +8,7 @@ from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 from suyton.domain.rules.sharing import CaseRules, list_decision_refusals, list_sitting_refusals
 from suyton.domain.rules.terms import Condition, Measure
 
-_NOT_RULES = {"pack_id", "pack_sha256", "chosen_because", "awards"}
+_NOT_RULES = {"pack_id", "pack_sha256", "chosen_because", "awards", "unconfirmed_cut_offs"}
 
 
 @dataclass(frozen=True)

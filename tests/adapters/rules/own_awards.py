@@ -5,9 +5,14 @@ from suyton.domain.rules.own import AwardAdviser, OwnAward
 from suyton.domain.rules.terms import AwardCategory, Citation
 
 
-def load_rules(tmp_path, award_id, *rules):
+def write_rules(*rules):
+    """Return a file's text. Each rule is a dotted key with an inline table, which gets a citation."""
     lines = (f'{rule[:-1]}, citation = "Điều 1", confirmed = false }}' for rule in rules)
-    return load_file(tmp_path, "\n".join(('[overlay]\nid = "x"\nprovince_id = "x"', f"[award.{award_id}]", *lines)))
+    return "\n".join(('overlay = { id = "x", province_id = "x" }', *lines))
+
+
+def load_rules(tmp_path, award_id, *rules):
+    return load_file(tmp_path, write_rules(*(f"award.{award_id}.{rule}" for rule in rules)))
 
 
 def allow(terms, name="x"):

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.lateness import SearchScope, find_late_dossiers, find_missed_deadlines
+from suyton.adapters.features.reports.lenient_cases import find_lenient_cases
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.cases.excesses import (
     CaseExcess,
@@ -48,6 +49,7 @@ from suyton.domain.audit_exceptions import (
 )
 from suyton.domain.calendar import HANOI
 from suyton.domain.departures import Departure, ExceptionKind
+from suyton.domain.rules.leniency import LegalProcedures
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
 _NEVER = datetime(9000, 1, 1, tzinfo=HANOI)
@@ -213,7 +215,9 @@ class YearExceptions(Queries):
 
 
 class ExceptionQueries(Queries):
-    def find_procedure_departures(self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind]) -> YearExceptions:
+    def find_procedure_departures(
+        self, filters: ExceptionFilter, kinds: Iterable[ExceptionKind], laws: LegalProcedures | None = None
+    ) -> YearExceptions:
         since, before = filters.compute_time_range()
         cases = HistoryFilter(
             visible_to=filters.visible_to,
@@ -238,6 +242,8 @@ class ExceptionQueries(Queries):
             if ExceptionKind.LATE in selected:
                 late = (*find_late_dossiers(session, scope), *find_missed_deadlines(session, scope))
                 sources.append(_ComputedSource([_Match(one) for one in late]))
+            if ExceptionKind.SKIPPED in selected and laws:
+                sources.append(_ComputedSource([_Match(one) for one in find_lenient_cases(session, scope, laws)]))
             if ExceptionKind.BY_PARENT in selected:
                 sources.append(_ComputedSource([*_find_unmarked_parent_acts(session, where)]))
             if ExceptionKind.OVER_ALLOWANCE in selected:

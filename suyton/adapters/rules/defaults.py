@@ -1,0 +1,91 @@
+"""Lets the defaults in a province's file tighten every award, and lists the awards that they do not reach."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+from suyton.adapters.rules.assembling import find_award_provision
+from suyton.adapters.rules.checks import is_looser, keep_silent_members_in_count
+from suyton.adapters.rules.describing import describe_provision
+from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.domain.rules.edition import Origin
+from suyton.domain.rules.terms import CutOff
+
+TIGHTENED_SUFFIX = "+r2"
+"""Marks the editions whose rules differ from what releases before 1.5.0 read in the same file.
+
+Cases that were opened then keep their edition, and the unchanged file needs no new ``version``.
+"""
+
+
+class NotReached(StrEnum):
+    """Why a file's default does not apply to an award."""
+
+    SET_BY_PROVINCE = "set_by_province"
+    PACK_IS_STRICTER = "pack_is_stricter"
+
+
+@dataclass(frozen=True)
+class UnreachedAward:
+    default_path: str
+    why: NotReached
+    award_id: str
+
+
+def tighten_packs(packs: tuple[Pack, ...], national_packs: tuple[Pack, ...]) -> tuple[Pack, ...]:
+    """Correct the packs, to which a file has been applied, wherever they are looser than the file or the law."""
+    corrections = [
+        dict(_correct_defaults(pack, national)) | keep_silent_members_in_count(pack.provisions, national)
+        for pack, national in zip(packs, national_packs, strict=True)
+    ]
+    if not any(corrections):
+        return packs
+    # All packs get the suffix, because a case keeps it when its day of receipt moves it to another pack.
+    return tuple(
+        replace(pack, provisions={**pack.provisions, **corrected}, overlay=pack.overlay + TIGHTENED_SUFFIX)
+        for pack, corrected in zip(packs, corrections, strict=True)
+    )
+
+
+def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Provision]]:
+    """Give each national award the file's default, or the pack's value if the default is looser."""
+    for key, default in _list_file_defaults(pack):
+        for award in national_pack.awards:
+            path, applied = f"award.{award.id}.{key}", find_award_provision(pack, award.id, key) or default
+            if path in pack.provisions and applied.origin is not Origin.STATE:
+                continue
+            national = _find_national_provision(national_pack, award.id, key, default)
+            chosen = national if national and is_looser(key, default.value, national.value) else default
+            if not _have_same_value(key, chosen, applied):
+                yield path, chosen
+
+
+def list_unreached_awards(pack: Pack) -> Iterator[UnreachedAward]:
+    """List the awards that follow another value than one of the file's defaults."""
+    for key, default in _list_file_defaults(pack):
+        for award in pack.awards:
+            applied = pack.provisions.get(f"award.{award.id}.{key}", default)
+            if not _have_same_value(key, applied, default):
+                why = NotReached.PACK_IS_STRICTER if applied.origin is Origin.STATE else NotReached.SET_BY_PROVINCE
+                yield UnreachedAward(f"default.{key}", why, award.id)
+
+
+def _list_file_defaults(pack: Pack) -> Iterator[tuple[str, Provision]]:
+    for path, found in pack.provisions.items():
+        if path.startswith("default.") and found.origin is Origin.FILE:
+            yield path.removeprefix("default."), found
+
+
+def _find_national_provision(national_pack: Pack, award_id: str, key: str, default: Provision) -> Provision | None:
+    """Return what a default would replace. A last day for one kind of unit replaces the award's general one."""
+    found = find_award_provision(national_pack, award_id, key)
+    general = find_award_provision(national_pack, award_id, "cut_off")
+    if not found and general and isinstance(general.value, CutOff) and isinstance(default.value, CutOff):
+        return replace(general, value=replace(general.value, unit_kind=default.value.unit_kind))
+    return found
+
+
+def _have_same_value(key: str, one: Provision, other: Provision) -> bool:
+    first, second = describe_provision(key, one), describe_provision(key, other)
+    return (first.code, first.facts) == (second.code, second.facts)

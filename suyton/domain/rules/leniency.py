@@ -1,0 +1,62 @@
+"""Finds the routes and deciders that are more lenient than the law. They are reported, but not refused."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from suyton.domain.rules.edition import extract_pack_name
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Station
+
+_DECIDERS_LOWEST_FIRST = ("unit_head", "commune_chairman", "chairman", "prime_minister", "government", "president")
+
+
+class LeniencyKind(StrEnum):
+    NO_COUNCIL = "no_council"
+    LOWER_DECIDER = "lower_decider"
+
+
+@dataclass(frozen=True)
+class LegalProcedure:
+    """What a law or decree demands of an award's procedure. A source is empty if none demands that part."""
+
+    council_source: str
+    decided_by: str
+    decider_source: str
+
+
+LegalProcedures = Mapping[tuple[str, str], LegalProcedure]
+"""By the name of the pack and the id of the award."""
+
+
+@dataclass(frozen=True)
+class Leniency:
+    kind: LeniencyKind
+    award_id: str
+    source: str
+    """The clause that demands more."""
+    route: tuple[Station, ...] = ()
+    """The route that leaves out the council. It is empty if the leniency concerns all cases of the award."""
+
+    @property
+    def facts(self) -> dict[str, str]:
+        return {"award": self.award_id, "source": self.source, "stations": ", ".join(self.route)}
+
+
+def list_leniencies(rulebooks: Iterable[Rulebook], laws: LegalProcedures) -> list[Leniency]:
+    """List each leniency once, with the clause of the last rulebook that has it."""
+    found = (one for rulebook in rulebooks for one in _find_leniencies(rulebook, laws))
+    return [*{(one.kind, one.award_id, one.route): one for one in found}.values()]
+
+
+def _find_leniencies(rulebook: Rulebook, laws: LegalProcedures) -> Iterator[Leniency]:
+    rank = _DECIDERS_LOWEST_FIRST.index
+    for award in rulebook.awards:
+        law = laws.get((extract_pack_name(rulebook.pack_id), award.id))
+        if law and law.decider_source and rank(award.decided_by) < rank(law.decided_by):
+            yield Leniency(LeniencyKind.LOWER_DECIDER, award.id, law.decider_source)
+        if law and law.council_source:
+            routes = (stations for one in award.routes for stations in award.ways(one.kind).values())
+            for stations in routes:
+                if Station.COUNCIL not in stations:
+                    yield Leniency(LeniencyKind.NO_COUNCIL, award.id, law.council_source, stations)

@@ -1,0 +1,54 @@
+"""Silent members are never left out of a count that a decree takes over all members."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.adapters.rules import RulePacks
+from suyton.domain.rules import sharing
+from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.sharing import CaseRules
+from suyton.domain.rules.terms import Citation
+from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.vote_entitlement import count_electorate
+from tests.domain.cases import sitting
+from tests.factories.blanks import FLAG, MERIT
+
+FIGHTER = "provincial_emulation_fighter"
+LEFT_OUT = OwnRule("policy.unreturned_opinions", "", ("left_out",), Citation("Điều 1", False))
+
+
+def load_from_file():
+    return RulePacks.load(overlay="son-ha").packs()[-1]
+
+
+def load_from_page():
+    return RulePacks.load(overlay="").apply_province_rules(OwnRules(1, (LEFT_OUT,))).packs()[-1]
+
+
+def count_with_three_silent(rulebook, *award_ids):
+    case = sitting(SittingStage.VOTING)
+    agenda = tuple(replace(case.agenda[0], nomination_id=one, award_id=one) for one in award_ids)
+    present = tuple(seat.account_id for seat in case.seats[:12])
+    return count_electorate(replace(case, agenda=agenda, present=present), rulebook)
+
+
+@pytest.mark.parametrize("load", [load_from_file, load_from_page])
+def test_an_agenda_with_a_flag_or_a_fighter_is_counted_over_all_members(load):
+    rulebook = load()
+    agendas = ([FLAG], [FIGHTER], [MERIT, FLAG], [MERIT])
+    assert [count_with_three_silent(rulebook, *one) for one in agendas] == [15, 15, 15, 12]
+
+
+def test_an_older_case_keeps_its_count_and_shares_no_sitting_that_would_change_it():
+    new = load_from_file()
+    old = new.with_awards(replace(one, counts_all_members=None) for one in new.awards)
+    assert count_with_three_silent(old, FLAG) == 12
+
+    def can_share(*cases):
+        return not any(sharing.list_sitting_refusals(CaseRules(*one) for one in cases))
+
+    assert can_share((new, MERIT), (new, FLAG))
+    assert can_share((old, FLAG), (old, MERIT), (new, MERIT))
+    assert not can_share((old, FLAG), (new, FLAG))
+    assert not can_share((old, MERIT), (new, FIGHTER))
