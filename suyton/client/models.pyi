@@ -37,7 +37,7 @@ class AwaitedParty(TypedDict): act: str; role: Role; scope_id: str; account_id: 
 AwardAdviser: TypeAlias = Literal['council', 'standing_committee', 'nobody']
 class AwardBallotRule(TypedDict): award_id: str; rule: BallotRule
 AwardCategory: TypeAlias = Literal['emulation_title', 'form_of_commendation']
-class AwardRule(TypedDict): id: str; name_vi: str; name_en: str; candidates: CandidateRule; dossier: list[str]; bloc_ballot: BallotRule; council_ballot: BallotRule; decided_by: str; citation: Citation; category: AwardCategory; subjects: list[SubjectKind]; requirements: list[Condition]; grounds: list[Ground]; routes: list[Route]; signed_for_by: list[Role]; prizes: list[Prize]; cut_off: CutOff | None; decision_citation: Citation | None; units: list[UnitKind]; publication: int | None; orders: list[str]; is_own: bool; is_retired: bool; unit_cut_offs: list[CutOff]; opinions: list[list[str]]; publication_after_council: int | None; allowances: list[Allowance]
+class AwardRule(TypedDict): id: str; name_vi: str; name_en: str; candidates: CandidateRule; dossier: list[str]; bloc_ballot: BallotRule; council_ballot: BallotRule; decided_by: str; citation: Citation; category: AwardCategory; subjects: list[SubjectKind]; requirements: list[Condition]; grounds: list[Ground]; routes: list[Route]; signed_for_by: list[Role]; prizes: list[Prize]; cut_off: CutOff | None; decision_citation: Citation | None; units: list[UnitKind]; publication: int | None; orders: list[str]; is_own: bool; is_retired: bool; unit_cut_offs: list[CutOff]; opinions: list[list[str]]; publication_after_council: int | None; allowances: list[Allowance]; unconfirmed_cut_offs: list[CutOff]; counts_all_members: bool | None
 class AwardShown(TypedDict): edition: str; award: AwardRule; provisions: list[Stated]; prizes: list[Money]
 class AwardsShown(TypedDict): year: int; pack_id: str; pack_sha256: str; chosen_because: str; awards: list[AwardRule]
 class BallotReceipt(TypedDict): ballot_id: str; voter_id: str; cast_at: str; sequence: int; hash: str; paper: str
@@ -112,7 +112,7 @@ class Event(TypedDict): place: int; type: str; timestamp: str; case: str; link: 
 class Examination(TypedDict): sha256: str; readable: bool; signatures: list[SignatureFacts]; whole: bool; proof: str
 class ExceptionCounts(TypedDict): year: int; counts: dict[str, int]
 ExceptionKind: TypeAlias = Literal['undone', 'late', 'against_record', 'on_paper', 'substitute', 'over_allowance', 'corrected', 'by_parent', 'skipped', 'discretion']
-ExceptionSource: TypeAlias = Literal['audit_entry', 'late_dossier', 'missed_deadline', 'allowance']
+ExceptionSource: TypeAlias = Literal['audit_entry', 'late_dossier', 'missed_deadline', 'allowance', 'no_council', 'lower_decider']
 class Exemplar(TypedDict): id: str; province_id: str; standing_body_id: str; nomination_id: str; unit_id: str; award: ExemplarAward; stage: ExemplarStage; stage_since: str; title: str; sector: Sector; method: Method; people: list[ShownPerson]; reason: str; published_on: str | None; uptakes: dict[str, Uptake]; revision: int; withdrawn: list[str]
 class ExemplarAward(TypedDict): award_id: str; year: int; honoured_name: str; names_a_person: bool; decision_number: str; decision_code: str; score: str | None; place: int
 class ExemplarCounts(TypedDict): year: int; found: int; taken_up: int; carried_through: int

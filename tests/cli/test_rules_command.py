@@ -107,7 +107,7 @@ def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
     for book in RulePacks.load(overlay="son-ha").packs():
         assert f"{book.pack_id}: " in told
         assert all(f"  {award.id}: {award.name_vi}; decided by" in told for award in book.awards)
-    _, _, of_pack = told.partition("2024-01.5: ")
+    _, _, of_pack = told.partition("2024-01.5+r2: ")
     _, _, certificate = of_pack.partition("  provincial_certificate_of_merit: ")
     assert certificate.splitlines()[1] == ("    merit: bloc → appraisal → standing_committee → decision")
 
@@ -172,7 +172,7 @@ def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
     assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in told
     assert "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt" in told
     assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in told
-    assert told.endswith("4 provisions differ between 2024-01 and 2024-01+son-ha.\n")
+    assert told.endswith("5 provisions differ between 2024-01 and 2024-01+son-ha.\n")
 
 
 def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):

@@ -108,7 +108,7 @@ class Machine:
 
 
 @contextmanager
-def running_machine(folder: Path, database_url: str) -> Iterator[Machine]:
+def running_machine(folder: Path, database_url: str, overlay: str = "bac-kan") -> Iterator[Machine]:
     """Everything started; whatever still runs at the end is killed."""
     ports = find_free_port(), find_free_port()
     environ = {
@@ -117,7 +117,7 @@ def running_machine(folder: Path, database_url: str) -> Iterator[Machine]:
         "SUYTON_TEMPORAL_ADDRESS": f"127.0.0.1:{ports[0]}",
         "SUYTON_ENGINE_DATABASE_URLS": f"sqlite:///{folder / 'temporal.db'}",
         "SUYTON_STORE_DIR": str(folder / "documents"),
-        "SUYTON_PROVINCE_OVERLAY": "bac-kan",
+        "SUYTON_PROVINCE_OVERLAY": overlay,
         "SUYTON_BALLOT_KEYS_DIR": str(folder / "ballot-keys"),
         "SUYTON_SIGNING_KEYS_DIR": str(folder / "signing-keys"),
         "SUYTON_TRUST_DIR": str(folder / "trust"),

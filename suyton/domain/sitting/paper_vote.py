@@ -9,7 +9,6 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.paper_count import PaperCount, check_paper_count
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Unreturned
 from suyton.domain.sitting.ballot import build_council_ballot, list_council_ballot_rules
 from suyton.domain.sitting.items import is_item_by_item
 from suyton.domain.sitting.people import record_attendance
@@ -47,7 +46,7 @@ def with_paper_meeting(sitting: Sitting, count: PaperCount) -> Sitting:
 def build_paper_ballot(sitting: Sitting, count: PaperCount, rulebook: Rulebook) -> Ballot:
     """Build the ballot; if the rules say so, absent members without an opinion do not count as voting members."""
     ballot = build_council_ballot(sitting, rulebook)
-    if rulebook.unreturned_opinions is Unreturned.LEFT_OUT:
+    if rulebook.leaves_out_silent_members(item.award_id for item in sitting.agenda):
         return replace(ballot, electorate=len(sitting.roll) + count.written_opinions)
     return ballot
 

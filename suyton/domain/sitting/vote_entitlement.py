@@ -10,7 +10,6 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import Candidate, Turnout, Voter
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Unreturned
 from suyton.domain.sitting.items import list_absent_voter_ids, list_agenda_or_revote_items
 from suyton.domain.sitting.state import ItemVote, Opinion, Sitting
 from suyton.domain.units.organisation import Seat
@@ -127,7 +126,7 @@ def count_electorate(sitting: Sitting, rulebook: Rulebook) -> int:
     This is the voting membership. Some rule packs exclude absent members who neither voted nor
     answered on any item. Source: Decree 98/2023 Art. 30.7 (on the total membership).
     """
-    if rulebook.unreturned_opinions is not Unreturned.LEFT_OUT:
+    if not rulebook.leaves_out_silent_members(item.award_id for item in sitting.agenda):
         return sitting.members
     return sitting.members - sum(
         not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)

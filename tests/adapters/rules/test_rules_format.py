@@ -190,7 +190,7 @@ def test_a_raised_version_is_part_of_what_a_case_records(rule_files):
     rule_files.change("packs/2024-01/pack.toml", "version = 5", "version = 6")
     rule_files.change(SON_HA, "province_id", "version = 3\nprovince_id")
     assert rule_files.load().select_rulebook_for_year(2024).pack_id == "2024-01.6"
-    assert rule_files.load(overlay="son-ha").select_rulebook_for_year(2024).pack_id == "2024-01.6+son-ha.3"
+    assert rule_files.load(overlay="son-ha").select_rulebook_for_year(2024).pack_id == "2024-01.6+son-ha.3+r2"
 
 
 def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):
