@@ -75,6 +75,7 @@ _ACT_URL_PATTERNS = {
     "submit_self_score": "/rounds/{id}/mine/submit_self_score",
     "cross_check_score": "/rounds/{id}/mine/cross_check_score",
     "adopt_scores": "/rounds/{id}/scores",
+    "propose": "/rounds/{id}/proposal",
     "place_on_fresh_ballot": "/rounds/{year}.{scope}",
     "pass_appraisal": "/nominations/{id}",  # its form is open anyway, and the dossier comes first
     "place_on_agenda": "/sittings/new",

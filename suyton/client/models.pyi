@@ -40,6 +40,7 @@ AwardCategory: TypeAlias = Literal['emulation_title', 'form_of_commendation']
 class AwardRule(TypedDict): id: str; name_vi: str; name_en: str; candidates: CandidateRule; dossier: list[str]; bloc_ballot: BallotRule; council_ballot: BallotRule; decided_by: str; citation: Citation; category: AwardCategory; subjects: list[SubjectKind]; requirements: list[Condition]; grounds: list[Ground]; routes: list[Route]; signed_for_by: list[Role]; prizes: list[Prize]; cut_off: CutOff | None; decision_citation: Citation | None; units: list[UnitKind]; publication: int | None; orders: list[str]; is_own: bool; is_retired: bool; unit_cut_offs: list[CutOff]; opinions: list[list[str]]; publication_after_council: int | None; allowances: list[Allowance]; unconfirmed_cut_offs: list[CutOff]; counts_all_members: bool | None
 class AwardShown(TypedDict): edition: str; award: AwardRule; provisions: list[Stated]; prizes: list[Money]
 class AwardsShown(TypedDict): year: int; pack_id: str; pack_sha256: str; chosen_because: str; awards: list[AwardRule]
+BallotKind: TypeAlias = Literal['first', 'second', 'fresh']
 class BallotReceipt(TypedDict): ballot_id: str; voter_id: str; cast_at: str; sequence: int; hash: str; paper: str
 class BallotRule(TypedDict): threshold: Ratio; quorum: Ratio; secret: bool; quota: int | None; citation: Citation; tie: TieRule; form: PaperForm; choose_at_most: int | None; caps_yes: bool; second_ballots: int; recusal: Recusal; secrecy_least: int | None
 class BallotShown(TypedDict): id: str; owner: str; title: str; stage: BallotStage; slate: list[Candidate]; rules: list[AwardBallotRule]; voter_role: Role; electorate: int; opens_at: str; closes_at: str; secret: bool; turnout: Turnout; tally: Tally | None; arithmetic: Arithmetic | None; revealing: Revealing
@@ -50,7 +51,7 @@ class BatchShown(TypedDict): id: str; act: BatchAct; publish: bool; standing: Ba
 BatchStanding: TypeAlias = Literal['running', 'stopping', 'stopped', 'finished', 'interrupted']
 class BindingReceipt(TypedDict): chain: str; sequence: int; key: str; tag: str; at: str; stage: str; hash: str; asked: str; id: str; problem: CertificateProblem | None
 class Bloc(TypedDict): id: str; name: str; province_id: str
-class BlocRound(TypedDict): id: str; bloc_id: str; bloc_name: str; province_id: str; standing_body_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; stage: RoundStage; stage_since: str; scores: list[ScoreLine]; scores_due_at: str; pack_id: str; pack_sha256: str; pack_reason: str; ballot_id: str; ballots_held: int; ballot_closes_at: str | None; slate: list[Candidate]; tally: Tally | None; minutes: list[DocumentReference]; revision: int; table: ScoreTable | None; second: SecondBallot | None; meeting: Meeting | None; plan: Plan | None; last_act: LastAct | None; withdrawn: list[Withdrawal]; paper_counts: list[PaperCount]; is_school_year: bool; excluded: list[str]; withdrawn_late: list[str]; readmitted: list[str]
+class BlocRound(TypedDict): id: str; bloc_id: str; bloc_name: str; province_id: str; standing_body_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; stage: RoundStage; stage_since: str; scores: list[ScoreLine]; scores_due_at: str; pack_id: str; pack_sha256: str; pack_reason: str; ballot_id: str; ballots_held: int; ballot_closes_at: str | None; slate: list[Candidate]; tally: Tally | None; minutes: list[DocumentReference]; revision: int; table: ScoreTable | None; second: SecondBallot | None; meeting: Meeting | None; plan: Plan | None; last_act: LastAct | None; withdrawn: list[Withdrawal]; paper_counts: list[PaperCount]; is_school_year: bool; excluded: list[str]; withdrawn_late: list[str]; readmitted: list[str]; ballots: list[CountedBallot]; quotas: list[Quota]; invited: list[Invitation]
 class BlocShown(TypedDict): id: str; name: str; province_id: str; years: list[BlocYear]
 class BlocYear(TypedDict): bloc_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; member_unit_ids: list[str]
 class BoundCertificate(TypedDict): holder: str; province_id: str; certificate: Certificate; bound_at: str; unbound_at: str | None; tried_at: str | None; problem: CertificateProblem | None
@@ -79,6 +80,7 @@ class CopyHint(TypedDict): nomination_id: str; has_same_report: bool; has_same_s
 class CorrectedDetails(TypedDict): post: str; unit: str; merit: str; erase: list[Literal['post']]
 class CorrectedText(TypedDict): post: NotRequired[str]; unit: NotRequired[str]; merit: NotRequired[str]; erase: NotRequired[Many[Literal['post']]]
 class Council(TypedDict): id: str; name: str; province_id: str; founding_decision: str; seats: list[Seat]
+class CountedBallot(TypedDict): kind: BallotKind; tally: Tally; counted_at: str; chair_unit_id: str; deputy_unit_id: str; meeting: Meeting | None
 class Criterion(TypedDict): code: str; name: str; group: str; maximum: str; kind: CriterionKind; evidence: bool
 CriterionAdvice: TypeAlias = Literal['keep', 'change', 'drop']
 CriterionKind: TypeAlias = Literal['points', 'bonus', 'deduction']
@@ -144,7 +146,7 @@ class Heard(TypedDict): items: list[Event]; reached: int
 class HistoryImportStatus(TypedDict): id: str; stage: ImportStage; file_sha256: str; is_finished: bool; batches_done: int; batches: int; facts_added: int; records_created: int; records_removed: int
 class HistoryStep(TypedDict): at: str; step: str; step_name: str; person: str | None; role: str | None; role_name: str | None; details: str; reason: str; is_undone: bool
 class Hold(TypedDict): id: str; cause: HoldCause; opened_at: str; reason: str; closed_at: str | None; conclusion: HoldConclusion | None; closing_reason: str; note: str
-HoldCause: TypeAlias = Literal['discipline', 'investigation', 'inspection', 'complaint', 'press', 'consultation', 'unsaid']
+HoldCause: TypeAlias = Literal['discipline', 'investigation', 'inspection', 'complaint', 'press', 'consultation', 'lead_lost', 'unsaid']
 HoldConclusion: TypeAlias = Literal['no_fault', 'fault']
 class Holding(TypedDict): award_id: str; times: int; within: int; before: int; apart: int; besides: list[str]
 Honorific: TypeAlias = Literal['mr', 'ms']
@@ -158,6 +160,7 @@ ImportStage: TypeAlias = Literal['history_new', 'history_importing', 'history_im
 class ImportedAwardCounts(TypedDict): year: int; awards: dict[str, int]
 class Initiative(TypedDict): id: str; name: str; scope: str; recognised_on: str; decision_number: str; used_for: str; decided_by: str; imported_from: str
 class InitiativeInput(TypedDict): id: str; name: str; scope: str; recognised_on: dt.date | str; decision_number: NotRequired[str]; used_for: NotRequired[str]; decided_by: NotRequired[str]; imported_from: NotRequired[str]
+class Invitation(TypedDict): unit_id: str; award_id: str; at: str; due_at: str | None
 class Invited(TypedDict): name: str; position: NotRequired[str]
 class ItemShown(TypedDict): decision_id: str; standing: ItemStanding; error: str; facts: dict[str, str]
 ItemStanding: TypeAlias = Literal['waiting', 'done', 'failed']
@@ -247,6 +250,7 @@ class ProspectShown(TypedDict): subject_id: str; kind: SubjectKind; name: str; u
 class Province(TypedDict): id: str; name: str; standing_body_id: str; standing_body_name: str; council_id: str; merged_into: str; merged_on: str | None; keyed_roles: list[Role]
 class Publication(TypedDict): working_days: int; until: str | None; objections: list[Objection]; is_after_council: bool
 class QuestionPreview(TypedDict): field: str; label: str; text: str; rows: int; guess: str; answer: str; options: list[ListOption]; is_remembered: bool
+class Quota(TypedDict): award_id: str; places: int
 class QuotaSum(TypedDict): award_id: str; quota: int; passed: int; carried: int
 class Rating(TypedDict): year: int; level: RatingLevel; evidence: str; imported_from: str
 class RatingInput(TypedDict): year: int; level: RatingLevel; evidence: NotRequired[str]; imported_from: NotRequired[str]
@@ -595,7 +599,7 @@ class RoundsOperations:
     def hold_second_ballot(self, round_id: Id, *, closes_at: dt.datetime | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Hold a second ballot in the bloc"
     def launch_year(self, *, bloc_id: Id, year: int, plan: str, papers: Many[Path | DocumentReferenceInput | DocumentReference] = ..., key: str | None = ...) -> Receipt: "Launch a bloc's round with its plan"
     def list(self, *, bloc_id: Id = ..., year: int = ..., on: dt.date | str | None = ..., cursor: str = ..., page_size: int = ..., limit: int = ...) -> Iterator[BlocRound]: "Rounds that I may read"
-    def open_ballot(self, round_id: Id, *, closes_at: dt.datetime | str, place: str = ..., tellers: Many[str] = ..., reason: str = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open the bloc's secret ballot"
+    def open_ballot(self, round_id: Id, *, closes_at: dt.datetime | str, place: str = ..., tellers: Many[str] = ..., reason: str = ..., candidate_ids: Many[Id] = ..., expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open the bloc's secret ballot"
     def open_round(self, *, bloc_id: Id, year: int, scores_due_at: dt.datetime | str, key: str | None = ...) -> Receipt: "Open a bloc's round"
     def open_scoring(self, round_id: Id, *, scores_due_at: dt.datetime | str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Open scoring"
     def refuse_paper_count(self, round_id: Id, ballot_id: Id, *, reason: str, expected_revision: int | None = ..., key: str | None = ...) -> Receipt: "Refuse a round's count from paper"

@@ -34,6 +34,7 @@ class Invariant(StrEnum):
     SAME_RULES = "same_rules"
     NOTHING_UNSEEN = "nothing_unseen"
     DEADLINE_FOLLOWS_STAGE = "deadline_follows_stage"
+    ONLY_LEADERS = "only_leaders"
 
     @property
     def description(self) -> str:
@@ -68,6 +69,7 @@ _STATEMENTS = {
     ),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.DEADLINE_FOLLOWS_STAGE: "A case has the time limit of its stage, by whichever way it got there, unless a hold pauses it.",
+    Invariant.ONLY_LEADERS: "An award whose rules require leading the bloc goes only to a unit that leads it by the adopted scores.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.NOTICES_TRUE: (
         "No user's latest notice gives an outdated time, or asks them to sign a draft that has another signer."

@@ -10,6 +10,7 @@ from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import has_lost_deadline
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
+from suyton.domain.round import leading
 from suyton.domain.rules.terms import Station
 from suyton.domain.task import identify_task
 from tests.explorer.case_types import CASE_TYPES, get_noun, list_open_tasks
@@ -231,6 +232,24 @@ _BOOKKEEPING = {
 }
 _HISTORY = {"holds", "consultations", "complaint", "earlier_complaints", "annulled_entries"}
 _CHECKED_ELSEWHERE = {"outcome", "reason", "due_at", "due_because", "clock_left"}
+
+
+@check
+def only_a_leader_goes_on_with_a_leaders_award(graph):
+    for state in graph.states:
+        world, case = state.world, state.world.main
+        round_ = world.cases.get(f"round:{case.round_id}")
+        goes_on = Station.BLOC in list_votes_won(world, case) and not (case.is_closed or case.is_held)
+        if goes_on and leading.lacks_required_lead(case, round_, world.rulebook):
+            yield f"{describe(case)} goes on although its unit does not lead", state
+
+
+@check
+def no_nomination_stays_in_a_ballot_that_has_ended(graph):
+    for state in graph.states:
+        round_ = state.world.cases.get(f"round:{state.world.main.round_id}")
+        if state.world.main.stage is NominationStage.IN_BALLOT and round_.stage not in {"balloting", "tied"}:
+            yield f"a nomination is in the ballot of {describe(round_)}", state
 
 
 @check

@@ -45,12 +45,6 @@ EXCEPTIONS = {
     "A ballot that left out a unit for not leading has ended that unit's nomination.": (
         "open_ballot cannot be undone at once",
     ),
-    "Known fault of the bloc's ballot: the leader's task ignores that a tied candidate has withdrawn.": (
-        "the round's task hold_second_ballot cannot be done",
-    ),
-    "Known fault of the bloc's ballot: an upheld complaint admits a unit to every later ballot, whatever its score.": (
-        "undoing open_ballot does not restore the nomination's stage",
-    ),
 }
 """By reason, the sentences of the violations."""
 

@@ -4,7 +4,7 @@ from suyton.domain import errors
 from suyton.domain.decision import annulment, citing
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.round import bloc_round
+from suyton.domain.round import bloc_round, leading
 
 
 def check_record(world, record):
@@ -20,6 +20,8 @@ def _check_nomination_record(world, record):
     round_ = world.cases.get(f"round:{case.round_id}")
     if record.row.act is NominationAct.PROPOSE and round_:
         bloc_round.check_may_propose(round_, case.unit_id)
+    if record.row.act is NominationAct.CLOSE_HOLD and record.before.has_lost_lead and not case.has_lost_lead:
+        _check_leads(world, case)
     if record.row.act is NominationAct.TAKE_BACK:
         if round_ and bloc_round.is_undo_overtaken(round_, record.before, case):
             raise errors.ActedOnSince()
@@ -37,3 +39,11 @@ def _check_decision_record(world, record):
     advances = record.changes_stage and record.after.stage in SIGNED_STAGES
     if decision.refers_to and (advances or record.row.act is DecisionAct.DRAFT):
         citing.check_awards_changeable(decision, changes, nominations)
+    if not decision.refers_to and advances and not record.after.is_on_paper:
+        for one in nominations:
+            _check_leads(world, one)
+
+
+def _check_leads(world, case):
+    if case.round_id and leading.lacks_required_lead(case, world.cases[f"round:{case.round_id}"], world.rulebook):
+        raise errors.NotLeading()

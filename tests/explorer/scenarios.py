@@ -113,11 +113,33 @@ SCENARIOS = (
     Scenario(
         "flag",
         route=BY_BLOC,
-        acts=BALLOT | TIE | COMPLAINT,
+        acts=BALLOT,
         without={"record_count undecryptable"},
         opening=BOTH_IN_ROUND,
         rivals=1,
         stops_at={Stage.IN_APPRAISAL},
+        award={"candidates": CandidateRule.TOP_SCORER},
+    ),
+    Scenario(
+        "flag_contested",
+        route=BY_BLOC,
+        acts=BALLOT | COMPLAINT,
+        without={"record_count undecryptable", "adopt_scores led by b"},
+        opening=(*BOTH_IN_ROUND, "adopt_scores led by b"),
+        rivals=1,
+        stops_at={Stage.IN_APPRAISAL},
+        award={"candidates": CandidateRule.TOP_SCORER},
+    ),
+    Scenario(
+        "flag_above_bloc",
+        route=BY_BLOC,
+        acts={"adopt_scores", "close_hold", "take_back_draft", "prepare", "sign", "number", "fill", "issue"}
+        | DECISION
+        | REFUSAL,
+        # A dossier that is sent again is stopped by the appraisal's conditions, which these rules lack.
+        without={"refuse dossier", "draft cancellation", "draft correction"},
+        opening=(*BOTH_IN_ROUND, "adopt_scores led by a", "open_ballot", "record_count for a", "report_round"),
+        rivals=1,
         award={"candidates": CandidateRule.TOP_SCORER},
     ),
     # --- sittings

@@ -60,7 +60,7 @@ def _letter(case: Nomination, unit: Unit, award_id: str) -> tuple[Kind, Content]
 EARLIER: dict[str, tuple[Kind, Content]] = {
     "bloc_minutes": (
         Kind.BLOC_MINUTES,
-        build_bloc_minutes(ROUND, AT, ("Trường Cao đẳng Bắc Kạn",), OFFICE, AWARDS, RULES),
+        build_bloc_minutes(ROUND, AT, {ROUND.tally.ballot_id: ["Trường Cao đẳng Bắc Kạn"]}, OFFICE, AWARDS, RULES),
     ),
     "vote_count_record": (Kind.VOTE_COUNT_RECORD, build_round_vote_record(ROUND, AT, OFFICE, AWARDS, RULES)),
     "vote_count_of_sitting": (
@@ -74,7 +74,7 @@ EARLIER: dict[str, tuple[Kind, Content]] = {
     ),
     "bloc_minutes_of_a_team": (
         Kind.BLOC_MINUTES,
-        build_bloc_minutes(replace(ROUND, meeting=MET), AT, (), OFFICE, AWARDS, RULES),
+        build_bloc_minutes(replace(ROUND, meeting=MET), AT, {}, OFFICE, AWARDS, RULES),
     ),
     "vote_count_record_of_a_team": (
         Kind.VOTE_COUNT_RECORD,

@@ -134,7 +134,7 @@ def test_what_is_only_proposed_is_not_sent_to_the_public():
 
 def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
-    minutes = build_bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS, RULES)
+    minutes = build_bloc_minutes(ROUND, counted_at, {}, OFFICE, AWARDS, RULES)
     record = build_round_vote_record(ROUND, counted_at, OFFICE, AWARDS, RULES)
     assert minutes["held"] == "ngày 20 tháng 12 năm 2023"
     for paper in (minutes, record):

@@ -101,7 +101,7 @@ def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
-    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, (), OFFICE, AWARDS, None)
+    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE, AWARDS, None)
     found = by_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
     assert squeezed("Cụm trưởng") in found
     assert squeezed("khối trưởng") not in found.lower()

@@ -2,26 +2,31 @@
 
 from decimal import Decimal
 
+from suyton.domain.decision.decision import build_ballot_candidate
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
-from suyton.domain.round.ballot import is_result_contested, list_ended_for_not_leading
-from suyton.domain.round.requests import AdoptScores
+from suyton.domain.request import Request
+from suyton.domain.round.ballot import is_result_contested
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.requests import AdoptScores, OpenBallot
 from suyton.domain.round.score_table import FinalScore
 from suyton.domain.rules.terms import TieRule
 from tests.factories.blanks import FLAG
 from tests.paths.tie import tie_in_bloc
 from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
+from workflows.bloc_round import BlocRoundWorkflow
+from workflows.messages import RoundCase
 
 
 async def _correct_score(office: Office, unit: str, score: int) -> None:
-    """Correct one unit's score, with the fields that the API looks up."""
+    """Correct one unit's score, with the fields that the API of version 1.4.0 looks up."""
     nominations = office.database.cases.nominations_of_round(office.round_id)
     correction = AdoptScores(
         office.leader,
         (FinalScore(unit, Decimal(score), "Cộng sai"),),
         reason="Cộng sai điểm",
         is_contested=is_result_contested(nominations),
-        passed_over=list_ended_for_not_leading(nominations),
+        passed_over=tuple(build_ballot_candidate(one) for one in nominations if one.outcome == "not_top_scorer"),
     )
     await office.send_update(office.round_chain, correction)
 
@@ -88,3 +93,29 @@ async def corrected_after_the_vote(office: Office) -> None:
     await _correct_score(office, SECOND, 99)
     await _vote_afresh(office, leader)
     await office.send_to_appraisal(leader, certificate)
+
+
+async def corrected_after_the_report(office: Office) -> None:
+    """The standing body corrects a score. The former leader is held, and the new one proposes itself late."""
+    await office.open_round()
+    former = await office.propose(FIRST, FLAG)
+    await office.score_units()
+    await office.put_to_vote(former)
+    await office.endorse_in_bloc(former)
+    await office.send_to_appraisal(former)
+    contenders = office.database.cases.nominations_of_round(office.round_id)
+    finals = (FinalScore(SECOND, Decimal(99)),)
+    await _reopen_round(office, AdoptScores(office.standing, finals, reason="Cộng sai điểm", contenders=contenders))
+    leader = await office.propose(SECOND, FLAG)
+    await office.wait_for_stage(leader, "awaiting_fresh_ballot")
+    await _reopen_round(office, OpenBallot(office.leader, await office.time_from_now(days=1), reconciles=True))
+    await office.wait_for_stage(leader, "in_ballot")
+    await office.endorse_in_bloc(leader)
+    await office.send_to_appraisal(leader)
+    assert office.get_nomination(former).has_lost_lead
+
+
+async def _reopen_round(office: Office, request: Request[BlocRound]) -> None:
+    await office.client.get_workflow_handle(office.round_chain).result()
+    case = RoundCase(office.round, office.rulebook, woken=True)
+    await office.start_case(BlocRoundWorkflow.run, office.round_chain, case, request)

@@ -44,7 +44,7 @@ from suyton.domain.features.exemplars.model import ExemplarAct, Uptake, UptakeSt
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.incidents import UNCOUNTED, Complaint, Consultation
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.notices import NominationNotices, announce_to_agencies
+from suyton.domain.nomination.notices import NominationNotices, announce_to_agencies, announce_to_bloc
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult, OnNomination
@@ -53,6 +53,7 @@ from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.round.announcements import announce_round
+from suyton.domain.round.bloc_round import LateInvitation
 from suyton.domain.round.notices import RoundNotices
 from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
 from suyton.domain.round.score_table import FinalScore, ScoreLine, ScoreTable
@@ -124,7 +125,8 @@ def nomination_notices() -> list[Notice]:
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
     contested = replace(about, case=replace(CASE, complaint=Complaint("Sai", NOW, NOW)))
     withdrawn = replace(CASE, stage=NominationStage.WITHDRAWN)
-    later = [row.act for row in OnNomination.procedure.transitions if row.notice]
+    later = [(row.act, replace(CASE, stage=min(row.at))) for row in OnNomination.procedure.transitions if row.notice]
+    at_bloc = replace(CASE, stage=NominationStage.RETURNED, returned_from=NominationStage.IN_BLOC)
     return [
         *(notice for one in at_each_stage for notice in one.list_outcome()),
         *about.list_reminders(),
@@ -134,7 +136,12 @@ def nomination_notices() -> list[Notice]:
         *contested.list_complaint_overdue(),
         *announce_to_agencies(CASE, Step(withdrawn, replace(some_entry(), reason=CASE.reason))),
         *announce_to_agencies(withdrawn, Step(CASE, replace(some_entry(), reason=CASE.reason))),
-        *after(about, *(ListAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
+        *announce_to_bloc(at_bloc, Step(CASE, replace(some_entry(), tag=min(list_audit_tags(NominationAct.RESUBMIT))))),
+        *(
+            notice
+            for act, before in later
+            for notice in after(about, ListAct(act, "d", "k", facts={"number": "12/QĐ-UBND"}), before=before)
+        ),
         *after(about, *map(some, ON_NOMINATIONS), before=returned),
         *after(about, replace(some(Consult), letter="")),
     ]
@@ -258,6 +265,9 @@ def round_and_decision_announcements():
     yield from announce_round(balloting, Step(replace(balloting, ballot_closes_at=later), entry))
     emptied = replace(balloting, stage=RoundStage.COUNTED, tally=replace(tally(LineResult.CARRIED), lines=()))
     yield from announce_round(balloting, Step(emptied, replace(entry, reason="")))
+    tied = replace(scoring, stage=RoundStage.TIED, tally=tally(LineResult.TIE_OPEN))
+    invited = (LateInvitation(UNIT, cases.FLAG, NOW, later),)
+    yield from announce_round(tied, Step(replace(tied, withdrawn_late=("n",), invited=invited), entry))
     leaving = ScoreLine("roi-khoi", "Sở Rời khối", self_score=Decimal(90))
     larger = replace(scoring, scores=(*scoring.scores, leaving))
     yield from announce_round(larger, Step(scoring, replace(entry, tag=MEMBERS_CHANGED)))

@@ -14,7 +14,7 @@ from api.pages.base.grouping import group_by
 from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.nomination.incidents import CHOSEN_HOLD_CAUSES, HoldCause
 from suyton.domain.nomination.nomination import Nomination, get_complaint_answerer_role
 from suyton.domain.nomination.procedure import LISTED_STAGES
 from suyton.domain.record.record import Answer
@@ -45,7 +45,7 @@ def build_act_form_options(
     say, term, nomination = ctx.say, ctx.get_label, case.nomination
     files = group_by(case.dossier.current, lambda paper: paper.kind)
     file_names = {kind: ", ".join(one.name for one in papers) for kind, papers in files.items()}
-    causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
+    causes = [one for one in CHOSEN_HOLD_CAUSES if one is not HoldCause.CONSULTATION]
     holds = [(one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}") for one in nomination.open_holds]
     due = nomination.recovery.money_left_vnd if nomination.recovery else None
     requested_papers = nomination.to_bring

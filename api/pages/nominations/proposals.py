@@ -103,7 +103,7 @@ def show_open_awards_or_form(
 def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.get_visible_round(round_id)
-    if not award_id or not ctx.may_nominate_for(unit_id) or not can_unit_still_propose(round_, unit_id):
+    if not award_id or not ctx.may_nominate_for(unit_id) or not can_unit_still_propose(round_, unit_id, award_id):
         open_in_round = [one for one in list_proposable_awards(ctx) if one.round and one.round.id == round_id]
         if len(open_in_round) == 1 and not award_id:
             return RedirectResponse(
@@ -210,11 +210,12 @@ def _render_proposal_form(
             candidature.unit_id,
             candidature.year,
             candidature.kind,
-            list_awards_open_to_unit_kind(
-                unit_kind,
-                requirements.rulebook,
-                candidature.kind,
-                in_bloc=round_ is not None,
+            tuple(
+                one
+                for one in list_awards_open_to_unit_kind(
+                    unit_kind, requirements.rulebook, candidature.kind, in_bloc=round_ is not None
+                )
+                if round_ is None or can_unit_still_propose(round_, candidature.unit_id, one.id)
             ),
             round_,
         ),

@@ -7,6 +7,7 @@ from typing import Any
 from api.services.acts.current_members import ACTS_THAT_READ_MEMBERS, CurrentMembers
 from api.services.acts.openings import CaseOpener
 from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
+from api.services.acts.round_facts import add_round_facts
 from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
@@ -49,6 +50,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.person import PersonStage
 from suyton.domain.request import Request
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.requests import Register
 from suyton.domain.rules import sharing
 from suyton.domain.rules.terms import BaseWage
@@ -104,6 +106,9 @@ class RequestEnricher:
         if not isinstance(act.request, ACTS_THAT_READ_MEMBERS):
             return act.request
         case = await run_in_threadpool(self.sender.load_case, act)
+        if isinstance(case, BlocRound):
+            request = await run_in_threadpool(add_round_facts, self.database, self.rulebooks, case, act.request)
+            act = replace(act, request=request)
         members = CurrentMembers(self.database, datetime.now(UTC))
         add = members.add_to_sitting_act if isinstance(case, Sitting) else members.add_to_round_act
         try:

@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from api.services.nominees import NomineeFinder, TypedNominee
+from api.services.queries.open_awards import can_unit_still_propose
 from api.services.typed_proposals import match_achievement
 from api.services.years import get_year_under_review
 from suyton.adapters.persistence.database import Database
@@ -20,7 +21,7 @@ from suyton.domain.nomination.candidature import (
     route_begins_in_bloc,
 )
 from suyton.domain.record.identity import describe_record
-from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS, build_round_id
+from suyton.domain.round.bloc_round import build_round_id
 from suyton.ports import Rulebooks
 
 
@@ -75,7 +76,7 @@ def fill_proposal_defaults(
     chosen_year = year if candidature.stated_last_day else candidature.year
     rounds = queries.list_open_rounds(queries.list_round_ids_of_units_or_blocs([candidature.unit_id]))
     for one in sorted(rounds, key=lambda one: one.year > year):
-        if one.stage in STAGES_TAKING_NOMINATIONS and chosen_year in {0, one.year}:
+        if chosen_year in {0, one.year} and can_unit_still_propose(one, candidature.unit_id, candidature.award_id):
             return replace(candidature, round_id=one.id, year=one.year)
     raise BlocTakesNone(
         unit=unit_name, award=candidature.award_id, **_build_round_error_facts(database, candidature.unit_id, year)

@@ -73,10 +73,13 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     if paper is RoundPaper.VOTE_COUNT_RECORD:
         content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
     else:
-        non_voters = _list_units_that_did_not_vote(sources, round_)
+        views = sources.case_queries.list_ballot_views(round_.chain)
+        non_voters = {one.ballot.id: [voter.name for voter in one.turnout.awaited] for one in views}
         entries = [one.entry for one in sources.case_queries.list_chain_entries(round_.chain)]
         units = sources.case_queries.get_unit_histories()
-        content = build_bloc_minutes(round_, counted_at, non_voters, office, awards, rulebook, entries, units)
+        content = build_bloc_minutes(
+            round_, counted_at, non_voters, office, awards, rulebook, entries, units, [*cases.values()]
+        )
     return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
 
@@ -112,8 +115,3 @@ def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> 
     ended = {BallotStage.COUNTED, BallotStage.VOID}
     counts = (one.entry.at for one in entries if one.entry.stage_to in ended)
     return next(counts, case.stage_since)
-
-
-def _list_units_that_did_not_vote(sources: PaperSources, round_: BlocRound) -> tuple[str, ...]:
-    ballot_id = round_.tally.ballot_id if round_.tally else round_.ballot_id
-    return tuple(one.name for one in sources.case_queries.get_ballot_view(ballot_id).turnout.awaited)

@@ -10,14 +10,16 @@ from api.services.queries.explanations import (
     list_nomination_and_parent_tasks,
     list_tasks_and_pending_votes,
 )
+from api.services.queries.open_awards import can_unit_still_propose
 from api.services.queries.ways_back import list_offered_requests
 from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
+from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.nomination.nomination import Nomination
@@ -68,9 +70,10 @@ def list_steps_of_caller(
             convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
             steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
         steps += _list_open_acts(queries, case, actor, at)
-    elif isinstance(case, BlocRound) and case.stage in bloc_round.STAGES_TAKING_NOMINATIONS:
-        is_member = any(actor.holds(Role.UNIT_OFFICER, line.unit_id, at) for line in case.scores)
-        steps += [NextStep(case.chain, NominationAct.PROPOSE)] if is_member else []
+    elif isinstance(case, BlocRound):
+        own = (line.unit_id for line in case.scores if actor.holds(Role.UNIT_OFFICER, line.unit_id, at))
+        may_propose = any(can_unit_still_propose(case, unit_id) for unit_id in own)
+        steps += [NextStep(case.chain, NominationAct.PROPOSE)] if may_propose else []
     return steps
 
 
@@ -94,15 +97,26 @@ def _list_awaited_tasks(queries: CaseQueries, visibility: Visibility, case: Stor
         return (*tasks, *_list_item_tasks(queries.get_sitting(case.sitting_id))) if sees_sitting else tasks
     if isinstance(case, Decision):
         return queries.list_case_tasks(case.chain) if visibility.can_read_whole_province(case.province_id) else ()
+    if isinstance(case, BlocRound):
+        return (*_list_fresh_ballot_tasks(queries, case), *list_tasks_and_pending_votes(queries, case))
     return (*list_tasks_and_pending_votes(queries, case), *_list_item_tasks(case))
 
 
-def _list_item_tasks(case: BlocRound | Sitting) -> Iterator[Task]:
+def _list_fresh_ballot_tasks(queries: CaseQueries, round_: BlocRound) -> Iterator[Task]:
+    """Yield the leader's step to open a fresh ballot. The task itself belongs to the nominations that await it."""
+    if round_.stage in {RoundStage.COUNTED, RoundStage.REPORTED} and not find_pending_count(round_.paper_counts):
+        waiting = NominationFilter(round_id=round_.id, stages=(NominationStage.AWAITING_FRESH_BALLOT,))
+        if queries.list_nomination_rows(waiting).items:
+            scope_id = bloc_round.build_role_scopes(round_)[Role.BLOC_LEADER]
+            yield Task(round_.chain, RoundAct.OPEN_BALLOT, Role.BLOC_LEADER, scope_id, round_.stage_since)
+
+
+def _list_item_tasks(case: Sitting) -> Iterator[Task]:
     """Yield the secretary's next step in an item-by-item vote.
 
     The step is done during the meeting, so it appears in no task list.
     """
-    if isinstance(case, Sitting) and case.stage is SittingStage.VOTING and case.vote_by is VoteBy.ITEM_BY_ITEM:
+    if case.stage is SittingStage.VOTING and case.vote_by is VoteBy.ITEM_BY_ITEM:
         act = SittingAct.CLOSE_ITEM if items.find_open_item_vote(case) else SittingAct.OPEN_ITEM
         yield Task(case.chain, act, Role.COUNCIL_SECRETARY, case.council_id, case.stage_since)
 

@@ -29,9 +29,9 @@ class AwardOpening:
     round: BlocRound | None = None
 
 
-def can_unit_still_propose(round_: BlocRound, unit_id: str) -> bool:
+def can_unit_still_propose(round_: BlocRound, unit_id: str, award_id: str = "") -> bool:
     try:
-        check_may_propose(round_, unit_id)
+        check_may_propose(round_, unit_id, award_id)
     except DomainError:
         return False
     return True
@@ -56,6 +56,7 @@ def list_awards_proposable_today(
         if has_say and can_unit_still_propose(round_, unit):
             unit_kind = names.unit_histories.get_history(unit).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
+            awards = tuple(one for one in awards if can_unit_still_propose(round_, unit, one.id))
             openings.append(AwardOpening(unit, round_.year, merit, awards, round_))
     for unit in units:
         rules = rulebooks.in_force(queries.get_province_of_unit(unit).id)

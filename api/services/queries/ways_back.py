@@ -34,7 +34,7 @@ def _list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[No
         return set()
     round_ = queries.get_round(case.round_id)
     is_barred = {
-        NominationAct.PROPOSE: not can_unit_still_propose(round_, case.unit_id),
+        NominationAct.PROPOSE: not can_unit_still_propose(round_, case.unit_id, case.award_id),
         NominationAct.TAKE_BACK: has_gone_on_without(round_, case),
     }
     return {act for act in is_barred if is_barred[act]}

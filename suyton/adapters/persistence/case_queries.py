@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 
 from sqlalchemy import func, select, tuple_
 from sqlalchemy.exc import SQLAlchemyError
@@ -28,12 +28,12 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 )
 from suyton.adapters.persistence.queries.placing import get_nomination_update_progress
 from suyton.adapters.persistence.queries.search import Search
-from suyton.adapters.persistence.queries.tasks import Tasks
+from suyton.adapters.persistence.queries.tasks import IS_INVITATION, Tasks
 from suyton.adapters.persistence.queries.todos import Todos
 from suyton.adapters.persistence.records.most_honoured import MostHonouredQueries
 from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.schema_revision import is_schema_usable
-from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, NominationRow, RoundRow, SittingRow
@@ -243,7 +243,9 @@ class CaseQueries(
         return {one.id: one for one in self._list_values(query)}
 
     def list_open_rounds(self, ids: Iterable[str]) -> tuple[BlocRound, ...]:
-        under_way = (RoundRow.id.in_(tuple(ids)), ~RoundRow.is_closed)
+        """List those of these rounds that have not reported, or in which a unit is asked to propose late."""
+        inviting = select(TaskRow.subject).where(IS_INVITATION, TaskRow.until > datetime.now(UTC))
+        under_way = RoundRow.id.in_(tuple(ids)), ~RoundRow.is_closed | ("round:" + RoundRow.id).in_(inviting)
         query = select(RoundRow.state).where(*under_way)
         return self._list_values(query.order_by(RoundRow.year.desc(), RoundRow.id))
 

@@ -68,7 +68,7 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
             )
         yield from (Conflict(path, tuple(facts.items())) for facts in found)
     for award in rulebook.awards:
-        if award.candidates is CandidateRule.ANY_MEMBER and _requires_top_score(award):
+        if award.candidates is CandidateRule.ANY_MEMBER and award.must_lead_bloc:
             yield Conflict(f"award.{award.id}.candidates", (("variant", "must_lead"),))
 
 
@@ -97,14 +97,6 @@ def _is_deadline_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> b
     awards = rulebook.only([extract_award_id(path)]).awards
     has_own_season = any(one.is_own and not one.begins_in_bloc for one in awards)
     return not last_day.years_later and last_day.month < EARLIEST_DEADLINE_MONTH and not has_own_season
-
-
-def _requires_top_score(award: AwardRule) -> bool:
-    """Return whether the award begins in a bloc and always requires the bloc's top score."""
-    grounds = [one.conditions for one in award.grounds if CommendationKind.MERIT in one.kinds] or [()]
-    return award.begins_in_bloc and all(
-        any(one.measure is Measure.LEADS_BLOC for one in (*award.requirements, *conditions)) for conditions in grounds
-    )
 
 
 def _list_blocs(path: str, value: object) -> tuple[str, ...]:

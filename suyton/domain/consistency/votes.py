@@ -1,6 +1,6 @@
 """Check the counts of a round or sitting, and that a cancelled sitting was announced."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
 from suyton.domain.authority import Appointment
@@ -9,6 +9,10 @@ from suyton.domain.ballot.paper_count import PaperCounts, list_confirmed_counts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.leading import lacks_required_lead
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 
@@ -29,6 +33,13 @@ def verify_winners_endorsed(tally: Tally | None, not_endorsed: Collection[str]) 
         if line.result is LineResult.CARRIED and line.nomination_id in not_endorsed:
             detail = "it won the ballot of its bloc, but ended as not endorsed"
             yield Violation(Invariant.ONE_SOURCE, f"nomination:{line.nomination_id}", detail, remedies.REVIEW)
+
+
+def verify_leaders_awarded(round_: BlocRound, awarded: Iterable[Nomination], rulebook: Rulebook) -> Iterator[Violation]:
+    for case in awarded:
+        if lacks_required_lead(case, round_, rulebook):
+            detail = f"it has the award {case.award_id}, but its unit does not lead {round_.chain}"
+            yield Violation(Invariant.ONLY_LEADERS, case.chain, detail, remedies.REVIEW)
 
 
 def verify_paper_counts_confirmed(chain: str, tally: Tally | None, counts: PaperCounts) -> Iterator[Violation]:

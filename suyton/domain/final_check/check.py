@@ -1,8 +1,8 @@
 """The final check: whether a nomination may be awarded, given the current facts about its nominee.
 
 Imports, joins, new facts and other cases change the answer until the decision is issued, so the same check runs at every
-step towards it. It forbids a repeated award, a second prize and an excess over a binding allowance. Any other condition
-that is no longer met is the signer's to judge.
+step towards it. It forbids a repeated award, a second prize, an excess over a binding allowance, and a leader's award
+for a unit that does not lead its bloc. Any other condition that is no longer met is the signer's to judge.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -84,6 +84,7 @@ class FinalEvidence:
     movements: Sequence[Movement] = ()
     """The movements of its province. They may be left out unless the case is for a movement."""
     leads_bloc: bool | None = None
+    lacks_required_lead: bool = False
     appraisal_facts: Mapping[str, str] = field(default_factory=dict)
     """The audit facts of the appraisal that passed the case; empty if its route has none."""
     records: LinkedRecords = field(default=LinkedRecords(()))
@@ -123,9 +124,12 @@ class FinalCheck:
         Raises:
             AchievementRewarded, AwardHeldOnce: at the appraisal, another case has the achievement or the award.
             AwardAlreadyHeld, AwardRepeated, PrizeAlreadyPaid: the nominee would be rewarded twice.
+            NotLeading: the award is for the leader of its bloc, and its unit does not lead.
             OtherTitleNotIssued: its prize was reduced by one that has not been paid.
             AllowanceUsedUp, AllowanceReasonNeeded, MovementNotEntered: the case lacks a place.
         """
+        if self.evidence.lacks_required_lead and step >= Progress.DRAFTED:
+            raise errors.NotLeading(name=self.case.honoured_name, award=self.case.award_id, nomination=self.case.id)
         blocking = Progress.GRANTED if step is Progress.PROPOSED else step
         for repeat in self.list_repeats():
             if repeat.progress >= blocking or repeat.is_on_same_decision:

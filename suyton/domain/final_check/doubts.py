@@ -35,7 +35,7 @@ def list_holds_and_measures(
     for other in cases:
         # A hold cannot be concluded once its case has ended, so it then concerns no later year.
         if other.id != case.id and not (other.is_closed and to_local_date(other.stage_since).year < case.year):
-            for hold in (one for one in (one.rewind(at) for one in other.holds) if one and one.stands):
+            for hold in (one for one in (one.rewind(at) for one in other.holds) if one and one.is_about_nominee):
                 code = "hold.fault" if hold.closed_at else "hold.ended" if other.is_closed else "hold.other_case"
                 since = to_local_date(hold.opened_at)
                 yield build_doubt(

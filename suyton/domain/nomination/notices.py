@@ -7,7 +7,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Complaint
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_unannounced_outcome
-from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import TakeBack, Withdraw, find_role_notified_of_last_act
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.notices import NO_FACTS, Addressee, Notice, Notices, NoticeTrigger, announce
@@ -60,7 +60,7 @@ class NominationNotices(Notices[Nomination]):
     def list_since(self, before: Nomination, trigger: NoticeTrigger) -> Iterator[Notice]:
         match trigger:
             case ListAct():
-                yield from self._build_for_list_act(trigger)
+                yield from self._build_for_list_act(trigger, before.stage)
             case TakeBack() if before.last_act and (role := find_role_notified_of_last_act(before)) is not None:
                 agency = [one.agency_id for one in before.consultations][-1:]
                 scope_id = build_role_scopes(before, *agency)[role]
@@ -77,9 +77,9 @@ class NominationNotices(Notices[Nomination]):
         elif isinstance(trigger, TakeBack) and before.stage is NominationStage.WITHDRAWN:
             yield self._build("act_taken_back", *office, {"act": NominationAct.WITHDRAW.value})
 
-    def _build_for_list_act(self, act: ListAct) -> Iterator[Notice]:
+    def _build_for_list_act(self, act: ListAct, stage: NominationStage) -> Iterator[Notice]:
         """Yield the notice to the unit that `PROCEDURE` defines for a list's act, keyed to be sent only once."""
-        code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act)
+        code = next(row.notice for row in PROCEDURE.transitions if row.act is act.act and stage in row.at)
         number = act.decision_number if act.act is NominationAct.NOTE_NUMBER else act.facts.get("number", "")
         variant = self._choose_renumbering_variant(act) if act.act is NominationAct.NOTE_NUMBER else ""
         is_superseded = variant == "letter" and self.case.stage is not NominationStage.FORWARDED  # by the answer
@@ -128,6 +128,14 @@ def announce_to_agencies(before: Nomination, step: Step[Nomination]) -> Iterator
         hidden = {"reason": "", "answer": "", "by": ""}  # as on the case's page
         facts = build_notification_facts(after) | hidden | {"question": one.question, "until": one.due_at.isoformat()}
         yield from announce(code, [Addressee(Role.AGENCY_OFFICER, one.agency_id)], step, facts)
+
+
+def announce_to_bloc(before: Nomination, step: Step[Nomination]) -> Iterator[Notice]:
+    """Tell the bloc's leader that a dossier which the bloc returned has come back."""
+    after = step.state
+    if before.is_returned_by_bloc and step.entry.tag in list_audit_tags(NominationAct.RESUBMIT):
+        leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
+        yield from announce("dossier_back_in_bloc", [leader], step, build_notification_facts(after))
 
 
 def build_notification_facts(case: Nomination) -> dict[str, str]:

@@ -46,7 +46,10 @@ def redact_for_own_unit(case: Nomination) -> Nomination:
     return reset_undisclosed_fields(
         case,
         lambda field: field.read_by is ReadBy.NOBODY,
-        holds=tuple(replace(one, cause=HoldCause.UNSAID, note="") for one in case.holds),
+        holds=tuple(
+            one if one.cause is HoldCause.LEAD_LOST else replace(one, cause=HoldCause.UNSAID, note="")
+            for one in case.holds
+        ),
         publication=case.publication and replace(case.publication, objections=()),
     )
 

@@ -11,6 +11,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.record.record import Answer, Finding
@@ -170,9 +171,10 @@ def map_vote_results(
 
 
 def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
-    """Return whether a council's vote no longer applies, because the case has returned to a stage before that vote."""
-    stage = case.returned_from or case.stage
-    return vote.body is not Station.BLOC and stage in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
+    """Return whether a vote no longer applies: the unit has lost the lead, or the case is before the council again."""
+    if vote.body is Station.BLOC:
+        return case.has_lost_lead or case.outcome == Outcome.NOT_TOP_SCORER
+    return (case.returned_from or case.stage) in {*_BEFORE_THE_PASS, NominationStage.AWAITING_COUNCIL}
 
 
 def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> Entry | None:

@@ -6,7 +6,8 @@ from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
 from suyton.domain.authority import Role
 from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
 from suyton.domain.procedure import Step
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.bloc_round import BlocRound, build_role_scopes
+from suyton.domain.round.places import list_places
 from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
 
 
@@ -36,9 +37,23 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
     if UNRANKED_FACT in entry.facts:
         unranked = (line for line in after.voters if line.final_score is None and line.latest is not None)
         yield from tell("score_left_out", (Addressee(Role.UNIT_OFFICER, line.unit_id) for line in unranked))
+    yield from _announce_places(before, step)
     if changes := entry.facts.get(CORRECTED_SCORES_FACT):
         yield from tell("scores_corrected", units, changes=changes)
         yield from tell("scores_corrected", [office], changes=changes, variant="office")
+
+
+def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    """Tell a unit that it may propose itself, and the leader that a tie has fewer candidates."""
+    after, facts = step.state, build_round_notice_facts(step.state)
+    for one in (one for one in after.invited if one not in before.invited):
+        offer = {"award": one.award_id, "until": (one.due_at or one.at).isoformat()}
+        yield from announce("invited_to_propose", [Addressee(Role.UNIT_OFFICER, one.unit_id)], step, facts | offer)
+    was_tied, is_tied = ([one.line.unit_name for one in list_places(state) if one.is_tied] for state in (before, after))
+    if before.stage is after.stage is RoundStage.TIED and was_tied != is_tied:
+        leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
+        code = "tie_again" if after.needs_second_ballot else "tie_changed"
+        yield from announce(code, [leader], step, facts | {"names": ", ".join(is_tied)})
 
 
 def build_round_notice_facts(round_: BlocRound) -> dict[str, str]:

@@ -22,7 +22,7 @@ def with_paper_ballot(
     if round_.stage is not RoundStage.TIED:
         return replace(with_open_ballot(round_, nominations, rulebook, held_at), ballot_id=ballot_id, meeting=None)
     rules = {one.award_id: one.rule for one in build_bloc_ballot(replace(round_, second=None), rulebook).rules}
-    gone = [one.id for one in nominations if one.stage is NominationStage.WITHDRAWN]
+    gone = [*round_.withdrawn_ids, *(one.id for one in nominations if one.stage is NominationStage.WITHDRAWN)]
     second = ties.build_next_second_ballot(round_.tally, round_.slate, rules, round_.second, gone)
     return replace(round_.with_next_ballot(held_at), ballot_id=ballot_id, second=second)
 

@@ -118,7 +118,7 @@ PROCEDURE: Procedure[RoundAct, RoundStage] = Procedure(
             tag=SCORES_ADOPTED, undone_by=Act.TAKE_BACK, departure=USUAL,
         ),
         define_transition(
-            Act.ADOPT_SCORES, at={*_BEFORE_VOTE, Stage.BALLOTING}, by=_LEADERS,
+            Act.ADOPT_SCORES, at={*_BEFORE_VOTE, Stage.BALLOTING}, by=_COUNTERS,
             tag=SCORES_CORRECTED, needs_reason=True, undone_by=Act.ADOPT_SCORES, departure=CORRECTION,
         ),
         define_transition(

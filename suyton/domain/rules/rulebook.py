@@ -261,6 +261,16 @@ class AwardRule:
         return any(route[0] is Station.BLOC for kind in CommendationKind for route in self.ways(kind).values())
 
     @property
+    def must_lead_bloc(self) -> bool:
+        """Whether a nominee from a bloc must lead it: to stand for the award, or on each of its grounds."""
+        grounds = [one.conditions for one in self.grounds if CommendationKind.MERIT in one.kinds] or [()]
+        is_condition = all(
+            any(one.measure is Measure.LEADS_BLOC for one in (*self.requirements, *conditions))
+            for conditions in grounds
+        )
+        return self.begins_in_bloc and (is_condition or self.candidates is CandidateRule.TOP_SCORER)
+
+    @property
     def is_decided_by_unit(self) -> bool:
         """Whether the head of each unit gives it, without the province."""
         return any(Station.UNIT_DECISION in route for kind in CommendationKind for route in self.ways(kind).values())

@@ -4,7 +4,8 @@ from decimal import Decimal
 from functools import partial
 
 from suyton.domain.ballot import paper_count, ties
-from suyton.domain.round import ballot, count, paper_vote, requests, sheets
+from suyton.domain.decision.procedure import SIGNED_STAGES
+from suyton.domain.round import ballot, count, leading, paper_vote, requests, sheets
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION, RoundAct, RoundStage
 from suyton.domain.round.score_table import Check, FinalScore, FinalSheet
 from tests.domain.cases import DEPUTY_UNIT, LEADER_UNIT, MERIT, OTHER_UNIT, UNIT
@@ -63,22 +64,24 @@ def _list_adoptions(world, case, nominations):
     reason = world.reason
     looked_up = {
         "is_contested": ballot.is_result_contested(nominations),
-        "passed_over": ballot.list_ended_for_not_leading(nominations),
+        "contenders": leading.list_contenders(nominations, world.rulebook),
+        "is_signed": any(one.stage in SIGNED_STAGES for one in world.list_cases("decision")),
     }
-    for leading in nominations:
-        points = {line.unit_id: 59 if line.unit_id == leading.unit_id else 50 for line in case.scores}
+    actor = OFFICE if case.has_result else LEADER
+    for first in nominations:
+        points = {line.unit_id: 59 if line.unit_id == first.unit_id else 50 for line in case.scores}
         if case.table:
             reasons = dict.fromkeys(FULL, reason)
             finals = (FinalSheet(unit, sheet(FULL | {"I.1": one}, reasons), reason) for unit, one in points.items())
-            request = sheets.AdoptSheets(LEADER, case.table.version, tuple(finals), reason=reason, **looked_up)
+            request = sheets.AdoptSheets(actor, case.table.version, tuple(finals), reason=reason, **looked_up)
         else:
             finals = (FinalScore(unit, Decimal(one), reason) for unit, one in points.items())
-            request = requests.AdoptScores(LEADER, tuple(finals), reason=reason, **looked_up)
-        yield by_user(case, request, f"led by {leading.id}")
+            request = requests.AdoptScores(actor, tuple(finals), reason=reason, **looked_up)
+        yield by_user(case, request, f"led by {first.id}")
 
 
 def _list_moves_between_ballots(world, case, nominations):
-    yield by_user(case, requests.OpenBallot(LEADER, world.now + LONG, nominations=nominations))
+    yield by_user(case, requests.OpenBallot(LEADER, world.now + LONG, nominations=nominations, reconciles=True))
     yield by_user(case, requests.HoldSecondBallot(LEADER, world.now + LONG))
     yield by_user(case, requests.ReportRound(LEADER, remark=world.reason))
     for chosen, name in votes.list_choices(ties.list_open_ties(case.tally)):
@@ -87,7 +90,7 @@ def _list_moves_between_ballots(world, case, nominations):
 
 def _list_paper_count_moves(world, case, nominations):
     if pending := paper_count.find_pending_count(case.paper_counts):
-        yield by_user(case, requests.ConfirmPaperCount(OFFICE, pending.ballot_id, nominations))
+        yield by_user(case, requests.ConfirmPaperCount(OFFICE, pending.ballot_id, nominations, reconciles=True))
         yield by_user(case, requests.RefusePaperCount(OFFICE, pending.ballot_id, world.reason))
         return
     candidates = ties.list_open_ties(case.tally) or ballot.list_bloc_candidates(case, nominations, world.rulebook)

@@ -47,6 +47,26 @@
   (posts + rest).filter(one => one.at(0) != "").map(one => one.join(", ")).join("; ", default: "")
 }
 
+// Who chaired and counted a bloc's later ballot, and where.
+#let meeting-words(ballot) = {
+  let parts = (("Chủ trì: đại diện ", ballot.leader), ("Địa điểm: ", ballot.place), ("Tổ kiểm phiếu: ", team(ballot.tellers)))
+  parts.filter(one => one.at(1) != "").map(one => one.join() + ".").join(" ", default: "")
+}
+
+#let turnout-words(vote) = (
+  "Số đơn vị có quyền bỏ phiếu: "
+    + vote.electorate
+    + "; số phiếu phát ra: "
+    + vote.issued
+    + "; số phiếu thu về: "
+    + vote.returned
+    + "; không thu về: "
+    + vote.not_returned
+    + "; số đơn vị bỏ phiếu tối thiểu: "
+    + vote.quorum_needed
+    + "."
+)
+
 // "Nguyễn Văn A, Chủ tịch Hội đồng; …"
 #let people(list) = list.map(one => one.name + ", " + post-words.at(one.post, default: one.post)).join("; ")
 

@@ -32,5 +32,16 @@
   keep-with-next(par(emph("Bảng kết quả:")))
   result-table(facts.lines)
 } else { para(unopened-words) }
+#for ballot in facts.at("further", default: ()) {
+  keep-with-next(par(strong(ballot.heading)))
+  para("Thời gian kiểm phiếu: " + ballot.counted + ". " + meeting-words(ballot))
+  para(turnout-words(ballot.vote))
+  if ballot.vote.quorum_met {
+    count-table(ballot.lines)
+    count-notes(ballot.lines)
+    keep-with-next(par(emph("Bảng kết quả:")))
+    result-table(ballot.lines)
+  } else { para(unopened-words) }
+}
 #ended
 #sign-row(facts.signatures)

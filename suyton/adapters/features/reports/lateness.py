@@ -10,6 +10,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, func, literal, or_, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.queries.tasks import IS_INVITATION
 from suyton.adapters.persistence.tables.audit_log import EntryRow, TaskRow
 from suyton.adapters.persistence.tables.cases import (
     CaseSnapshotRow,
@@ -77,7 +78,7 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
     overdue = _select_overdue_spans(session, [one for one in last.values() if one.until >= scope.since.date()])
     by_deadline = {(one.chain, one.due_at): one for one in overdue}
     # The daily states hold only a case's first deadline; the tasks hold all that run now.
-    tasks = select(*_TASK_COLUMNS).where(TaskRow.until < latest, scope.match_chain(TaskRow.subject))
+    tasks = select(*_TASK_COLUMNS).where(TaskRow.until < latest, ~IS_INVITATION, scope.match_chain(TaskRow.subject))
     awaited: dict[tuple[str, datetime], list[Task]] = {key: [] for key in by_deadline}
     for task in starmap(Task, session.execute(tasks.order_by(TaskRow.id))):
         awaited.setdefault((task.subject, task.until or latest), []).append(task)

@@ -20,7 +20,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     choose_count_source,
     choose_current_or_past_table,
 )
-from suyton.adapters.persistence.queries.tasks import extract_case_type
+from suyton.adapters.persistence.queries.tasks import IS_INVITATION, extract_case_type
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import TurnoutRow
 from suyton.adapters.persistence.tables.cases import (
@@ -201,7 +201,7 @@ class Statistics(Queries):
 
     def collect_metrics(self, now: datetime) -> WorkloadMetrics:
         """Collect metrics from precomputed counts and tables of open work only, as this runs every few seconds."""
-        late = select(TaskRow.subject).where(TaskRow.until < now).distinct().subquery()
+        late = select(TaskRow.subject).where(TaskRow.until < now, ~IS_INVITATION).distinct().subquery()
         refused = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
         waiting = {
             "receiver": select(func.count()).select_from(UnsentEventRow),

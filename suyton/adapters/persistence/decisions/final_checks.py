@@ -29,6 +29,7 @@ from suyton.domain.authority import Role
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.errors import NotLeading
 from suyton.domain.final_check.check import FinalCheck, FinalEvidence, SameDayPrizes, list_objections
 from suyton.domain.final_check.namesakes import list_renaming_doubts
 from suyton.domain.final_check.repeats import (
@@ -51,12 +52,14 @@ from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.record import Finding
-from suyton.domain.round.bloc_round import leads_bloc
+from suyton.domain.round.bloc_round import BlocRound, leads_bloc
+from suyton.domain.round.leading import lacks_required_lead
 from suyton.domain.rules.terms import CommendationKind
 
 CORRECTION_TAGS = list_audit_tags(NominationAct.CORRECT)
 _GRANTED_STAGES = frozenset({NominationStage.AWARDED, NominationStage.FORWARDED})
 _PAPER_TAGS = list_audit_tags(NominationAct.RECORD_UNIT_DECISION, NominationAct.RECORD_HIGHER_DECISION)
+_HOLD_CLOSING_TAGS = list_audit_tags(NominationAct.CLOSE_HOLD)
 _PROGRESS_BY_DECISION_STAGE = {
     DecisionStage.IN_SIGNING: Progress.DRAFTED,
     DecisionStage.SIGNED: Progress.SIGNED,
@@ -137,6 +140,9 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
         _check_case(session, after, Progress.PASSED, uses)
     else:
         check_within_allowances(after, uses)
+    is_cleared = before is not None and before.has_lost_lead and not after.has_lost_lead
+    if is_cleared and step.entry.tag in _HOLD_CLOSING_TAGS:
+        _check_leads_again(session, after)
     findings: list[Finding] = []
     if after.stage in _GRANTED_STAGES and after.stage is not stage_before:
         (check,) = _add_conditions(session, read_final_checks(session, [after]))
@@ -147,6 +153,11 @@ def check_nomination_step(session: Session, before: Nomination | None, step: Ste
     elif step.entry.tag in CORRECTION_TAGS and before and before.subject_name != after.subject_name:
         findings += _map_renaming_doubts(session, [(after, after.subject_name)])[after.id]
     return {UNMET_CONDITIONS_FACT: appraisal.findings_to_json(findings)} if findings else {}
+
+
+def _check_leads_again(session: Session, case: Nomination) -> None:
+    if _list_cases_without_required_lead(session, read_final_checks(session, [case], with_member_counts=False)):
+        raise NotLeading(name=case.honoured_name, award=case.award_id, nomination=case.id, variant="hold")
 
 
 def _check_case(session: Session, case: Nomination, step: Progress, uses: Sequence[AllowanceUse]) -> None:
@@ -198,9 +209,23 @@ def _check_cases(session: Session, cases: Sequence[Nomination], decision: Decisi
     stages = SIGNED_STAGES if step is Progress.SIGNED else {DecisionStage.ISSUED}
     # The prizes of a draft are not final until it is signed.
     prizes = read_same_day_prizes(session, decision, stages) if decision.stage in SIGNED_STAGES else {}
-    for check in read_final_checks(session, cases, [decision], with_member_counts=False):
-        evidence = replace(check.evidence, uses=uses[check.case.id])
+    checks = read_final_checks(session, cases, [decision], with_member_counts=False)
+    not_leading = _list_cases_without_required_lead(session, checks)
+    for check in checks:
+        evidence = replace(check.evidence, uses=uses[check.case.id], lacks_required_lead=check.case.id in not_leading)
         _with_same_day_prizes(replace(check, evidence=evidence), prizes).check_may_reach(step)
+
+
+def _list_cases_without_required_lead(session: Session, checks: Sequence[FinalCheck]) -> set[str]:
+    ruled = [(one.case, one.rulebook) for one in checks if one.case.round_id and one.rulebook]
+    bound = [(case, rules) for case, rules in ruled if rules.award(case.award_id).must_lead_bloc]
+    rounds = _read_rounds(session, {case.round_id for case, _ in bound})
+    return {case.id for case, rules in bound if lacks_required_lead(case, rounds[case.round_id], rules)}
+
+
+def _read_rounds(session: Session, ids: Collection[str]) -> dict[str, BlocRound]:
+    rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(ids))) if ids else ()
+    return {one.id: one for one in rounds}
 
 
 def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:
@@ -316,9 +341,7 @@ def _add_conditions(session: Session, checks: Sequence[FinalCheck]) -> list[Fina
         match_chains_and_tags([one.case.chain for one in checks], APPRAISAL_TAGS)
     )
     facts = dict(session.execute(passes.order_by(EntryRow.id)).all())
-    round_ids = {one.case.round_id for one in checks if not one.case.subject_id} - {""}
-    rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids))) if round_ids else ()
-    rounds_by_id = {round_.id: round_ for round_ in rounds}
+    rounds_by_id = _read_rounds(session, {one.case.round_id for one in checks if not one.case.subject_id} - {""})
 
     def complete(check: FinalCheck) -> FinalCheck:
         case = check.case

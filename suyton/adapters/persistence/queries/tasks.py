@@ -30,6 +30,7 @@ from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, 
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, extract_bloc_id
 from suyton.domain.calendar import to_local_date
 from suyton.domain.case_types import CASE_TYPES
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingAct
 from suyton.domain.sitting.requests import compute_first_time_too_early_to_open
@@ -44,6 +45,8 @@ class OpenTaskCount:
 
 
 TASK_COLUMNS = bundle_columns(Task, TaskRow)
+IS_INVITATION = TaskRow.act == NominationAct.PROPOSE.value
+"""Selects the tasks of units that may propose late. Nobody waits for them, so they end at their deadline."""
 
 
 def build_task(columns: Iterable[Any]) -> Task:
@@ -69,7 +72,7 @@ class Tasks(Queries):
         return self._list_tasks_by_deadline(and_(build_recipient_filter(actor, at, TaskRow), TaskRow.act.in_(acts)))
 
     def list_case_tasks(self, subject: str) -> tuple[Task, ...]:
-        return self._list_tasks_by_deadline(TaskRow.subject == subject)
+        return self._list_tasks_by_deadline((TaskRow.subject == subject) & ~IS_INVITATION)
 
     def list_ex_members_with_vote_tasks(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
@@ -151,6 +154,7 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
         is_due.append(or_(TaskRow.act != RoundAct.ADOPT_SCORES.value, ~is_scoring))
     if row is TaskRow and any(role is Role.UNIT_OFFICER for role, _ in held):
         is_due.append(or_(~TaskRow.subject.startswith("round:"), TaskRow.scope_id.not_in(_select_ended_units(at))))
+        is_due.append(or_(~IS_INVITATION, _is_invitation_open(at)))
     named = row.account_id == actor.account_id
     if not actor.is_on_council(at):
         sittings = actor.list_sittings_as_stand_in(at)
@@ -164,8 +168,20 @@ def build_recipient_filter(actor: Actor, at: datetime, row: type[TaskRow] | type
     of_children = and_(row.account_id == "", row.role == Role.UNIT_OFFICER, row.scope_id.in_(inherited))
     if row is TaskRow:
         own_unit_ids = sorted(scope for role, scope in held if role is Role.UNIT_OFFICER)
+        of_children = and_(of_children, or_(~IS_INVITATION, _is_invitation_open(at)))
         of_children = and_(of_children, row.subject.not_in(_select_cases_of_own_rounds(own_unit_ids)))
     return or_(named, *unnamed, and_(of_children, ~row.subject.startswith("ballot:")))
+
+
+def _is_invitation_open(at: datetime) -> ColumnElement[bool]:
+    """Match an invitation before its deadline, unless its unit has proposed since. The round is not told of that."""
+    proposal = aliased(NominationRow)
+    has_proposed = exists().where(
+        proposal.unit_id == TaskRow.scope_id,
+        "round:" + proposal.round_id == TaskRow.subject,
+        proposal.proposed_at >= TaskRow.since,
+    )
+    return (TaskRow.until > at) & ~has_proposed
 
 
 def _select_ended_units(at: datetime) -> Select[str]:

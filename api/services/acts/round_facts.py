@@ -1,0 +1,40 @@
+"""Adds to a round's acts what they need to know of its nominations, and switches on the rule about leaders."""
+
+from dataclasses import replace
+from typing import Any
+
+from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.procedure import SIGNED_STAGES
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.request import Request
+from suyton.domain.round import leading
+from suyton.domain.round.ballot import is_result_contested
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.requests import Adoption, OnCandidates
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.ports import Rulebooks
+
+
+def add_round_facts(database: Database, rulebooks: Rulebooks, round_: BlocRound, request: Request[Any]) -> Request[Any]:
+    if isinstance(request, OnCandidates):
+        return replace(request, reconciles=True)
+    if not isinstance(request, Adoption) or round_.stage is RoundStage.SCORING:
+        return request
+    cases, rulebook = database.cases.nominations_of_round(round_.id), rulebooks.of(round_)
+    return replace(
+        request,
+        is_contested=is_result_contested(cases),
+        contenders=leading.list_contenders(cases, rulebook),
+        is_signed=are_awards_signed(database.case_queries, cases, rulebook),
+    )
+
+
+def are_awards_signed(queries: CaseQueries, cases: tuple[Nomination, ...], rulebook: Rulebook) -> bool:
+    drafted = [one for one in cases if one.stage is NominationStage.IN_SIGNING]
+    drafts = queries.find_decisions_by_id({one.decision_id for one in drafted}) if drafted else {}
+    signed_ids = {one.id for one in cases if one.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}}
+    signed_ids |= {one.id for one in drafted if drafts[one.decision_id].stage in SIGNED_STAGES}
+    return leading.are_awards_signed(cases, signed_ids, rulebook)

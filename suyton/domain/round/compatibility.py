@@ -1,0 +1,26 @@
+"""How version 1.4.0 corrected scores, for the requests in its workflow histories."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain.ballot.ballot import Candidate, Withdrawal
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.rules.rulebook import Rulebook
+
+
+def update_candidates_after_score_correction(
+    round_: BlocRound, passed_over: Iterable[Candidate], at: datetime, rulebook: Rulebook
+) -> BlocRound:
+    """Readmit the nominations whose units now lead the bloc, and remove the others from an open first ballot."""
+
+    def leads(one: Candidate) -> bool:
+        return bloc_round.may_unit_be_candidate(round_.with_endings({}), one.award_id, one.unit_id, rulebook)
+
+    is_open = round_.stage is RoundStage.BALLOTING and round_.second is None
+    standing = bloc_round.list_unwithdrawn_candidates(round_) if is_open else ()
+    displaced = (Withdrawal(one, at, is_displaced=True) for one in standing if not leads(one))
+    readmitted = tuple(one.nomination_id for one in passed_over if leads(one))
+    return replace(round_, withdrawn=(*round_.withdrawn, *displaced), readmitted=readmitted)

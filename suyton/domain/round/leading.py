@@ -1,0 +1,109 @@
+"""The rule that an award for a bloc's leader follows the adopted scores. It runs after every change of either."""
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain.ballot.ballot import Candidate, Withdrawal
+from suyton.domain.decision.decision import build_ballot_candidate
+from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.limits import start_stage_clock
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.bloc_round import (
+    BlocRound,
+    LateInvitation,
+    leads_bloc,
+    list_unwithdrawn_candidates,
+    may_unit_be_candidate,
+    with_quotas,
+)
+from suyton.domain.round.places import count_free_places, list_places
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.rules.rulebook import CandidateRule, Rulebook
+
+
+def list_contenders(nominations: Iterable[Nomination], rulebook: Rulebook) -> tuple[Nomination, ...]:
+    """List the nominations for the awards that only a bloc's leader may stand for."""
+    award_ids = _list_leaders_awards(rulebook)
+    return tuple(one for one in nominations if one.award_id in award_ids)
+
+
+def _list_leaders_awards(rulebook: Rulebook) -> list[str]:
+    return [one.id for one in rulebook.awards if one.begins_in_bloc and one.candidates is CandidateRule.TOP_SCORER]
+
+
+def lacks_required_lead(case: Nomination, round_: BlocRound, rulebook: Rulebook) -> bool:
+    """Return whether the case's rules require its unit to lead the round's bloc, and it does not."""
+    must_lead = rulebook.award(case.award_id).must_lead_bloc
+    return must_lead and not leads_bloc(round_, case.unit_id, case.award_id, rulebook)
+
+
+def are_awards_signed(nominations: Sequence[Nomination], signed_ids: Collection[str], rulebook: Rulebook) -> bool:
+    """Return whether a leader's award is signed, or the last of the round's awards."""
+    is_all_signed = bool(signed_ids) and all(one.is_closed or one.id in signed_ids for one in nominations)
+    return is_all_signed or any(one.id in signed_ids for one in list_contenders(nominations, rulebook))
+
+
+def reconcile(
+    before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
+) -> BlocRound:
+    """Displace each candidate or winner whose unit does not lead, and invite each unit that has come to lead."""
+    displaced = replace(round_, withdrawn=_displace(round_, nominations, at, rulebook))
+    return with_invitations(before, with_quotas(displaced, rulebook), nominations, at, rulebook)
+
+
+def _may_stand(round_: BlocRound, one: Candidate | Nomination | LateInvitation, rulebook: Rulebook) -> bool:
+    return may_unit_be_candidate(round_, one.award_id, one.unit_id, rulebook)
+
+
+def _displace(
+    round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
+) -> tuple[Withdrawal, ...]:
+    """Return the round's withdrawals. A case that was only put on hold gets its place back with the lead."""
+    placed = {one.line.nomination_id for one in list_places(round_) if one.is_held or one.is_tied}
+    running = (
+        *(one for one in round_.slate if one.nomination_id in placed),
+        *(list_unwithdrawn_candidates(round_) if round_.stage is RoundStage.BALLOTING else ()),
+        *(build_ballot_candidate(one) for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT),
+    )
+    displaced = {
+        one.nomination_id: Withdrawal(one, at, is_displaced=True)
+        for one in running
+        if not _may_stand(round_, one, rulebook)
+    }
+    held = (one for one in nominations if one.has_lost_lead and one.received_at)
+    restored = {
+        one.id for one in held if one.stage is not NominationStage.WITHDRAWN and _may_stand(round_, one, rulebook)
+    }
+    kept = (one for one in round_.withdrawn if one.candidate.nomination_id not in {*displaced, *restored})
+    return *kept, *displaced.values()
+
+
+def with_invitations(
+    before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
+) -> BlocRound:
+    """Invite the new leaders that have no nomination. They get as long as for completing a returned dossier."""
+    due_at = start_stage_clock(NominationStage.RETURNED, at, rulebook).due_at
+    offers = (
+        LateInvitation(line.unit_id, award_id, at, due_at)
+        for award_id in _list_leaders_awards(rulebook)
+        for line in round_.voters
+    )
+    new = (one for one in offers if not _may_stand(before, one, rulebook))
+    proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
+    leaders = (one for one in (*before.invited, *new) if _may_stand(round_, one, rulebook))
+    return replace(round_, invited=tuple(one for one in leaders if (one.unit_id, one.award_id) not in proposed))
+
+
+def with_readmissions(round_: BlocRound, nominations: Sequence[Nomination], rulebook: Rulebook) -> BlocRound:
+    """Readmit the leaders that were left out, and those that lost for want of a place if all of them now have one."""
+    ended = [
+        one for one in nominations if one.stage is NominationStage.NOT_ACCLAIMED and _may_stand(round_, one, rulebook)
+    ]
+    left_out = [one for one in ended if one.outcome == Outcome.NOT_TOP_SCORER]
+    unplaced = [one for one in ended if one.outcome in {Outcome.BLOC_OVER_QUOTA, Outcome.BLOC_TIE_LOST}]
+    free = count_free_places(round_, list_places(round_, nominations))
+    awards = [one.award_id for one in unplaced]
+    placeable = (one for one in unplaced if awards.count(one.award_id) <= free.get(one.award_id, 0))
+    return replace(round_, readmitted=tuple(one.id for one in (*left_out, *placeable)))

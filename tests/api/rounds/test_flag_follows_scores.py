@@ -1,0 +1,129 @@
+"""The flag goes to the unit that leads its bloc, whenever the scores are corrected."""
+
+from dataclasses import replace
+from datetime import timedelta
+from decimal import Decimal
+
+import pytest
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.domain.round.bloc_round import with_unit_scores
+from tests.api.callers import FLAG, MERIT, do_with_retries, format_days_ahead
+from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, UNIT, advance_nomination
+from tests.api.rounds.bloc import list_notice_codes
+from tests.provinces.province import get_id
+from tests.support.papers.plain_papers import SECRET
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
+SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
+
+
+async def correct(bloc, score, *, by=STANDING_BODY, status=200):
+    body = {"finals": [{"unit_id": UNIT, "score": score}], "reason": "Cộng sai"}
+    return await bloc.do("adoption", body, by=by, status=status)
+
+
+async def report_first_leader(bloc):
+    flag = await bloc.propose(LEADER, FLAG)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.do("report", {})
+    await bloc.province.wait_until_past(flag, "in_ballot", "acclaimed")
+    return flag
+
+
+async def read_hold(bloc, case):
+    (hold,) = (await wait_until(lambda: bloc.office.read(case), lambda found: found["holds"]))["holds"]
+    return hold
+
+
+async def list_task_acts(person):
+    return [one["act"] for one in await person.read_list("/tasks")]
+
+
+async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_held(bloc, own_province):
+    former = await report_first_leader(bloc)
+    await correct(bloc, 98)
+    assert (await read_hold(bloc, former))["cause"] == "lead_lost"
+    leader, unit = await own_province.sign_in(LEADER), await own_province.sign_in(UNIT)
+    assert (await list_notice_codes(leader, former))[0] == "nomination_held"
+    assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
+    assert await list_task_acts(unit) == ["propose"]
+
+    late = await own_province.propose(UNIT, award_id=FLAG)
+    assert ((await unit.read(late))["round_id"], await list_task_acts(unit)) == (get_id(bloc.path), [])
+    assert [one["act"] for one in (await leader.read(bloc.path))["next_acts"]] == ["open_ballot"]
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.do("report", {})
+    arrived = await own_province.wait_until_past(late, "in_ballot", "acclaimed")
+    assert (arrived["stage"], arrived["lateness"]) == ("in_appraisal", None)
+    minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
+    assert "Bỏ phiếu bổ sung" in minutes
+    assert "đề nghị khen thưởng 01 trường hợp" in minutes
+
+
+async def test_the_hold_of_a_former_leader_can_be_cleared_only_once_it_leads_again(bloc):
+    former = await report_first_leader(bloc)
+    await correct(bloc, 98)
+    path = f"{former}/holds/{(await read_hold(bloc, former))['id']}/conclusion"
+    clearing = {"conclusion": "no_fault", "reason": "Đã rà soát"}
+    assert (await do_with_retries(bloc.office, path, clearing, 409)).json()["code"] == "not_leading"
+    await correct(bloc, 89)
+    await do_with_retries(bloc.office, path, clearing, 200)
+    assert (await bloc.read())["withdrawn"] == []
+
+
+async def test_a_draft_with_a_former_leader_is_not_signed_and_a_signature_settles_the_scores(bloc, own_province):
+    former = await report_first_leader(bloc)
+    drafted = await advance_nomination(own_province.client, get_id(former), "in_signing")
+    await correct(bloc, 98)
+    await read_hold(bloc, former)
+    signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
+    assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
+    await correct(bloc, 89)
+    await do_with_retries(signer, signature, {"secret": SECRET}, 200)
+    assert (await correct(bloc, 98, status=409))["code"] == "scores_settled"
+
+
+async def test_verify_reports_a_flag_that_went_to_a_unit_which_does_not_lead(bloc, own_province):
+    former = await report_first_leader(bloc)
+    await advance_nomination(own_province.client, get_id(former), "awarded")
+
+    def list_false_leaders():
+        found = own_province.database.consistency.find_violations(timedelta())
+        return [one.subject for one in found if one.invariant == "only_leaders"]
+
+    assert list_false_leaders() == []
+    with Session(own_province.database.engine) as session, session.begin():
+        row = session.get(RoundRow, get_id(bloc.path))
+        row.state = with_unit_scores(row.state, replace(row.state.line(UNIT), final_score=Decimal(98)))
+    assert list_false_leaders() == [f"nomination:{get_id(former)}"]
+
+
+async def test_the_runner_up_gets_the_flag_when_the_top_scorer_is_dissolved(bloc, own_province):
+    runner_up = await bloc.propose(DEPUTY, FLAG)
+    scores = {UNIT: 99, DEPUTY: 90, LEADER: 80}
+    await bloc.score(scores)
+    await bloc.adopt(scores)
+    await bloc.end_unit(UNIT)
+    await bloc.open_ballot()
+    await bloc.vote_yes([LEADER, DEPUTY])
+    await bloc.do("report", {})
+    assert (await advance_nomination(own_province.client, get_id(runner_up), "awarded"))["stage"] == "awarded"
+
+
+async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on_those_it_names(bloc, own_province):
+    seen, resent = await bloc.propose(DEPUTY, MERIT), await bloc.propose(UNIT, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    leader = await own_province.sign_in(LEADER)
+    await leader.do(f"{resent}/return", {"reason": "Thiếu số liệu"})
+    await (await own_province.sign_in(UNIT)).do(f"{resent}/resubmission", {"remark": "Đã bổ sung"})
+    assert await list_notice_codes(leader, resent) == ["dossier_back_in_bloc"]
+    opening = {"closes_at": format_days_ahead(1), "candidate_ids": [get_id(seen)]}
+    assert (await bloc.do("ballot", opening, status=409))["code"] == "candidates_changed"
