@@ -40,6 +40,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyConsulted
 from suyton.domain.movement.movement import MovementHonour
 from suyton.domain.names import has_visible_text
+from suyton.domain.nomination.nomination import Nomination, get_next_route_stage
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, RenamePerson, Successor
@@ -384,7 +385,8 @@ def _describe_next_stage_and_notice(ctx: PageContext, case: str, request: Reques
     """Build the rows of an act's review page; raise DomainError if the act is refused."""
     case_type, _, subject = case.partition(":")
     state = getattr(ctx.container.case_queries, f"get_{case_type}")(subject)
-    stage = request.require_permission(state, ctx.now).transition.to
+    row = request.require_permission(state, ctx.now).transition
+    stage = row.to or (get_next_route_stage(state, row.act) if isinstance(state, Nomination) else None)
     ctx.seen_revision = min(ctx.seen_revision, state.revision)  # the review names the revision that it describes
     after = ctx.get_label("stage.office", stage or state.stage)
     rows = [(ctx.say("page.review.case"), ctx.format_case_title(case) or ctx.get_label("noun", case_type))]

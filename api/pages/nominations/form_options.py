@@ -16,7 +16,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.incidents import CHOSEN_HOLD_CAUSES, HoldCause
 from suyton.domain.nomination.nomination import Nomination, get_complaint_answerer_role
-from suyton.domain.nomination.procedure import LISTED_STAGES
+from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from suyton.domain.rules.terms import SubjectKind, Unproven
@@ -90,7 +90,11 @@ def build_act_form_options(
         of_nomination.Withdraw: FormOptions(
             lead=[say("page.nomination.withdrawal_final")] if nomination.stage in LISTED_STAGES else [], is_grave=True
         ),
-        of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),
+        of_nomination.OpenHold: FormOptions(
+            {"cause": ctx.build_select_options("hold_cause", causes)},
+            lead=[say("page.nomination.hold_leaves_draft")] if nomination.stage is NominationStage.IN_SIGNING else [],
+            is_grave=True,
+        ),
         of_nomination.CloseHold: FormOptions({"hold_id": holds}),
         **_build_consultation_form_options(ctx, nomination, offered),
         of_nomination.RecordRecovery: FormOptions(

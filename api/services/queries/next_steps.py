@@ -172,7 +172,8 @@ def find_missing_steps(
         chain = f"round:{facts['round']}" if "round" in facts else chain
         return error, [NextStep(chain, facts["act"], Role(facts["role"]))]
     if type(error) in _STEP_BY_REFUSAL:
-        return error, [NextStep(chain, *_STEP_BY_REFUSAL[type(error)])]
+        act, role = _STEP_BY_REFUSAL[type(error)]
+        return error, [NextStep(chain, act, Role(facts.get("role", role)))]
     if not (
         _asks_why_step_is_skipped(error) or isinstance(error, (*_WAITS_FOR_TASKS, errors.Unknown, errors.NoCandidates))
     ):

@@ -172,7 +172,7 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     rules = build_rulebook(rule)
     case = record_dossier_arrival(appraised(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
-    with pytest.raises(errors.LateUnwaived):
+    with pytest.raises(errors.LateUnwaived, match="role: chairman"):
         passes(case, rules)
     with pytest.raises(errors.NotAuthorised):
         apply_request(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)

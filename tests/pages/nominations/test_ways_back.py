@@ -3,16 +3,19 @@
 import httpx
 import pytest
 
+from suyton.wording import Wording
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import DEPUTY, STANDING_BODY, UNIT, advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.page_reading import open_page, send, send_through_review
+from tests.pages.page_reading import open_page, open_review, send, send_through_review
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_office import send_with_retries
+from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
+WORDING = Wording.load()
 
 
 @pytest.fixture(scope="module")
@@ -105,3 +108,23 @@ async def test_the_office_is_told_that_a_dossier_it_received_is_withdrawn_and_ba
     assert (await send_with_retries(unit, f"/nominations/{case['id']}/taking-back", {})).is_success
     notices = await office.read_list("/notices")
     assert [one["code"] for one in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]
+
+
+async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymous_client, visitor):
+    case = await create_nomination_at(anonymous_client, "in_signing")
+    form = (await open_as(visitor, STANDING_BODY, f"/nominations/{case['id']}")).form("open_hold")
+    review = await open_review(visitor, form, {"cause": "press", "reason": "Báo nêu"})
+    assert "đưa ra khỏi dự thảo" in review.words
+    assert WORDING.format_message("vi", "stage.office.awaiting_decision") in review.words
+
+
+async def test_the_reason_of_an_amendment_is_not_shown_as_that_of_the_award(anonymous_client, visitor):
+    case = await create_nomination_at(anonymous_client, "awarded")
+    office, path = await sign_in_client(anonymous_client, STANDING_BODY), f"/nominations/{case['id']}"
+    body = {"signer_id": "pho-chu-tich", "title": "Đính chính", "reason": "Sai tên", "names": {case["id"]: "Sở Mới"}}
+    amendment = await office.open_case(f"/decisions/{case['decision_id']}/corrections", body)
+    for login, act in (("pho-chu-tich", "signature"), ("van-thu", "issue")):
+        person = await sign_in_client(anonymous_client, login)
+        assert (await send_with_retries(person, f"/decisions/{amendment}/{act}", {"secret": SECRET})).is_success
+    await wait_until(lambda: office.read(path), lambda found: found["outcome"] == "corrected")
+    assert "Lý do đính chính" in (await open_as(visitor, STANDING_BODY, path)).words
