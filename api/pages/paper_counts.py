@@ -16,6 +16,7 @@ from api.pages.rounds.open_dossiers import (
     list_round_nominations,
     require_reason_to_skip_open_dossiers,
 )
+from api.pages.rounds.result import with_todays_members
 from api.services.queries.seats import load_council_of_vote
 from api.services.shared_rules import load_sitting_rulebook
 from api.web.routing import SnapshotRoute
@@ -51,7 +52,8 @@ def show_round_paper_count(round_id: str, ctx: SignedIn) -> Response:
     try:
         of_round.ConfirmPaperCount(ctx.actor, "").require_permission(round_, ctx.now)
         rulebook, pending = ctx.container.rulebooks.of(round_), find_pending_count(round_.paper_counts)
-        voting = bloc_vote.with_paper_ballot(round_, nominations, rulebook, ctx.now)
+        members = round_ if pending else with_todays_members(ctx, round_)
+        voting = bloc_vote.with_paper_ballot(members, nominations, rulebook, ctx.now)
         ballot = build_bloc_ballot(voting, rulebook)
         if pending:
             check_paper_count(ballot, pending)

@@ -51,7 +51,7 @@ class BatchShown(TypedDict): id: str; act: BatchAct; publish: bool; standing: Ba
 BatchStanding: TypeAlias = Literal['running', 'stopping', 'stopped', 'finished', 'interrupted']
 class BindingReceipt(TypedDict): chain: str; sequence: int; key: str; tag: str; at: str; stage: str; hash: str; asked: str; id: str; problem: CertificateProblem | None
 class Bloc(TypedDict): id: str; name: str; province_id: str
-class BlocRound(TypedDict): id: str; bloc_id: str; bloc_name: str; province_id: str; standing_body_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; stage: RoundStage; stage_since: str; scores: list[ScoreLine]; scores_due_at: str; pack_id: str; pack_sha256: str; pack_reason: str; ballot_id: str; ballots_held: int; ballot_closes_at: str | None; slate: list[Candidate]; tally: Tally | None; minutes: list[DocumentReference]; revision: int; table: ScoreTable | None; second: SecondBallot | None; meeting: Meeting | None; plan: Plan | None; last_act: LastAct | None; withdrawn: list[Withdrawal]; paper_counts: list[PaperCount]; is_school_year: bool; excluded: list[str]; withdrawn_late: list[str]; readmitted: list[str]; ballots: list[CountedBallot]; quotas: list[Quota]; invited: list[Invitation]
+class BlocRound(TypedDict): id: str; bloc_id: str; bloc_name: str; province_id: str; standing_body_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; stage: RoundStage; stage_since: str; scores: list[ScoreLine]; scores_due_at: str; pack_id: str; pack_sha256: str; pack_reason: str; ballot_id: str; ballots_held: int; ballot_closes_at: str | None; slate: list[Candidate]; tally: Tally | None; minutes: list[DocumentReference]; revision: int; table: ScoreTable | None; second: SecondBallot | None; meeting: Meeting | None; plan: Plan | None; last_act: LastAct | None; withdrawn: list[Withdrawal]; paper_counts: list[PaperCount]; is_school_year: bool; excluded: list[str]; withdrawn_late: list[str]; readmitted: list[str]; ballots: list[CountedBallot]; quotas: list[Quota]; invited: list[LateInvitation]
 class BlocShown(TypedDict): id: str; name: str; province_id: str; years: list[BlocYear]
 class BlocYear(TypedDict): bloc_id: str; year: int; leader_unit_id: str; deputy_unit_id: str; member_unit_ids: list[str]
 class BoundCertificate(TypedDict): holder: str; province_id: str; certificate: Certificate; bound_at: str; unbound_at: str | None; tried_at: str | None; problem: CertificateProblem | None
@@ -160,7 +160,6 @@ ImportStage: TypeAlias = Literal['history_new', 'history_importing', 'history_im
 class ImportedAwardCounts(TypedDict): year: int; awards: dict[str, int]
 class Initiative(TypedDict): id: str; name: str; scope: str; recognised_on: str; decision_number: str; used_for: str; decided_by: str; imported_from: str
 class InitiativeInput(TypedDict): id: str; name: str; scope: str; recognised_on: dt.date | str; decision_number: NotRequired[str]; used_for: NotRequired[str]; decided_by: NotRequired[str]; imported_from: NotRequired[str]
-class Invitation(TypedDict): unit_id: str; award_id: str; at: str; due_at: str | None
 class Invited(TypedDict): name: str; position: NotRequired[str]
 class ItemShown(TypedDict): decision_id: str; standing: ItemStanding; error: str; facts: dict[str, str]
 ItemStanding: TypeAlias = Literal['waiting', 'done', 'failed']
@@ -168,6 +167,7 @@ class ItemVote(TypedDict): nomination_id: str; ballot_id: str; opened_at: str; i
 class KeptSheet(TypedDict): sha256: str; points: list[str]
 class KindTime(TypedDict): kind: CommendationKind; cases: int; days: int; longest: int; stages: list[StageTime]
 class LastAct(TypedDict): act: str; role: Role; scope_id: str
+class LateInvitation(TypedDict): unit_id: str; award_id: str; at: str; due_at: str | None
 class Lateness(TypedDict): last_day: str; received_at: str; waived_by: str; reason: str
 class LaterChange(TypedDict): kind: DecisionKind; number: str; dated_on: str | None; names: list[str]; corrected_names: list[str]; code: str; namesakes: list[Namesake | None]
 Leak: TypeAlias = Literal['all', 'each_other', 'unanimous', 'all_but_one', 'together']

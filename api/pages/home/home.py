@@ -46,6 +46,7 @@ from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decisio
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Answer
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, build_round_id
@@ -276,6 +277,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
     queries = ctx.container.case_queries
     under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=ctx.visibility)
     honoured = NominationFilter(unit_ids=units, stages=STAGES_BY_STATION["honoured"], visible_to=ctx.visibility)
+    lost = replace(honoured, stages=(NominationStage.NOT_ACCLAIMED,), year=ctx.year)
     rounds = _list_own_open_rounds(ctx)
     cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
     led = [(one, find_next_step(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
@@ -305,6 +307,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
         sent=Counter(one.round_id for one in cases),
         honours=queries.list_nomination_rows(honoured, limit=HONOURS_SHOWN).items if units else (),
+        not_endorsed=queries.list_nomination_rows(lost, limit=HONOURS_SHOWN).items if units else (),
         stations=[*OPEN_STATIONS, "honoured"],
         step_of={stage: n for n, stages in enumerate(OPEN_STATIONS.values()) for stage in stages},
     )

@@ -19,11 +19,11 @@ from api.pages.base.forms import AnyReceipt, Form, FormError, FormErrors, read_p
 from api.pages.rounds import rounds
 from api.pages.rounds.leading_places import list_top_rank_awards
 from api.pages.rounds.open_dossiers import list_round_nominations
+from api.pages.rounds.result import may_adopt_scores
 from api.pages.rounds.scores import POINTS, REASON, ScoreCell, ScoreGrid, build_score_grid
 from api.web.routing import SnapshotRoute
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.round import score_table
-from suyton.domain.round.ballot import may_adopt_scores
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores
@@ -129,7 +129,9 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     if wall:
         return ctx.render_page("round/wall.html", round=round_, grid=grid, refresh=PROJECTOR_REFRESH_SECONDS)
     head, corrects = rounds.build_round_header_variables(ctx, round_), round_.stage is not RoundStage.SCORING
-    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(round_, list_round_nominations(ctx, round_))
+    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(
+        ctx, round_, list_round_nominations(ctx, round_)
+    )
     awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
     ctx.form_draft_path = _build_form_url(round_id, corrects)
     draft = ctx.restore_form_draft() if is_adopter and not ctx.refusal else None

@@ -1,5 +1,6 @@
 """Adds to a round's acts what they need to know of its nominations, and switches on the rule about leaders."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -32,7 +33,7 @@ def add_round_facts(database: Database, rulebooks: Rulebooks, round_: BlocRound,
     )
 
 
-def are_awards_signed(queries: CaseQueries, cases: tuple[Nomination, ...], rulebook: Rulebook) -> bool:
+def are_awards_signed(queries: CaseQueries, cases: Sequence[Nomination], rulebook: Rulebook) -> bool:
     drafted = [one for one in cases if one.stage is NominationStage.IN_SIGNING]
     drafts = queries.find_decisions_by_id({one.decision_id for one in drafted}) if drafted else {}
     signed_ids = {one.id for one in cases if one.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}}

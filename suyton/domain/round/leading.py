@@ -4,8 +4,10 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import Candidate, Withdrawal
 from suyton.domain.decision.decision import build_ballot_candidate
+from suyton.domain.errors import NotAuthorised, ScoresSettled
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.limits import start_stage_clock
 from suyton.domain.nomination.nomination import Nomination
@@ -13,13 +15,14 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.bloc_round import (
     BlocRound,
     LateInvitation,
+    build_role_scopes,
     leads_bloc,
     list_unwithdrawn_candidates,
     may_unit_be_candidate,
     with_quotas,
 )
 from suyton.domain.round.places import count_free_places, list_places
-from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.rules.rulebook import CandidateRule, Rulebook
 
 
@@ -43,6 +46,21 @@ def are_awards_signed(nominations: Sequence[Nomination], signed_ids: Collection[
     """Return whether a leader's award is signed, or the last of the round's awards."""
     is_all_signed = bool(signed_ids) and all(one.is_closed or one.id in signed_ids for one in nominations)
     return is_all_signed or any(one.id in signed_ids for one in list_contenders(nominations, rulebook))
+
+
+def check_may_correct_scores(
+    round_: BlocRound, actor: Actor, at: datetime, *, is_contested: bool, is_signed: bool
+) -> None:
+    """Let the bloc correct its scores until it has a result, and then the standing body until the signature."""
+    roles = {role for role, scope_id in build_role_scopes(round_).items() if actor.holds(role, scope_id, at)}
+    if is_contested:
+        return
+    if not round_.has_result and roles.isdisjoint(BLOC_ROLES):
+        raise NotAuthorised(act=RoundAct.ADOPT_SCORES.value, roles=", ".join(sorted(BLOC_ROLES)))
+    if round_.has_result and is_signed:
+        raise ScoresSettled(variant="signed")
+    if round_.has_result and Role.STANDING_OFFICER not in roles:
+        raise ScoresSettled()
 
 
 def reconcile(

@@ -182,7 +182,10 @@ async def test_a_tie_that_the_scores_cannot_settle_is_explained_before_and_after
     )
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    assert "cũng bằng điểm nhau nên không" in (await open_page(own_province.client, f"{bloc.path}/ballots")).words
+    assert (
+        "bằng nhau ở vị trí cuối, chưa phân định"
+        in (await open_page(own_province.client, f"{bloc.path}/ballots")).words
+    )
     assert (await bloc.adopt({UNIT: 96}, **WHY))["stage"] == "tied", "no result stands while the tie is open"
 
 

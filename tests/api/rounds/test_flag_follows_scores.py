@@ -12,6 +12,8 @@ from suyton.domain.round.bloc_round import with_unit_scores
 from tests.api.callers import FLAG, MERIT, do_with_retries, format_days_ahead
 from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, UNIT, advance_nomination
 from tests.api.rounds.bloc import list_notice_codes
+from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 from tests.support.papers.plain_papers import SECRET
 from tests.support.waiting import wait_until
@@ -127,3 +129,41 @@ async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on
     assert await list_notice_codes(leader, resent) == ["dossier_back_in_bloc"]
     opening = {"closes_at": format_days_ahead(1), "candidate_ids": [get_id(seen)]}
     assert (await bloc.do("ballot", opening, status=409))["code"] == "candidates_changed"
+
+
+async def test_the_page_opens_the_ballot_only_on_the_candidates_that_it_showed(bloc, own_province):
+    await bloc.propose(DEPUTY, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    client = own_province.client
+    stale = (await open_as(client, LEADER, bloc.path)).form("open_ballot")
+    await bloc.propose(UNIT, MERIT)
+    assert "Danh sách bỏ phiếu đã thay đổi" in read_page((await send(client, stale, {})).text).words
+    assert (await send(client, (await open_page(client, bloc.path)).form("open_ballot"), {})).status_code == 303
+
+
+async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(bloc, own_province):
+    for unit_id in BLOC_UNITS:
+        loser = await bloc.propose(unit_id, MERIT)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    assert (await own_province.wait_until_past(loser, "in_ballot"))["outcome"] == "bloc_tie_lost"
+    client = own_province.client
+    page = await open_as(client, LEADER, bloc.path)
+    assert "không được chọn vì điểm thấp hơn" in page.words
+    assert "Còn trống 1/1 suất" in page.words
+    assert f"{bloc.path}/scores?correct=1" not in page.links
+    assert f"{bloc.path}/scores?correct=1" in (await open_as(client, STANDING_BODY, bloc.path)).links
+    assert loser in (await open_as(client, UNIT, "/")).links
+
+
+async def test_the_invited_unit_finds_only_the_flag_on_its_form_after_the_report(bloc, own_province):
+    await report_first_leader(bloc)
+    await correct(bloc, 98)
+    client = own_province.client
+    assert f"{bloc.path}/proposal" in (await open_as(client, UNIT, "/")).links
+    form_url = (await client.get(f"{bloc.path}/proposal")).headers["location"]
+    assert FLAG in form_url
+    assert not [one for one in (await open_page(client, form_url)).links if MERIT in one]

@@ -78,7 +78,7 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(regist
     form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
     review = (await open_review(clerk, form, {})).words
     assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
-    assert f"Khối đã bỏ phiếu suy tôn: {cases[0].unit_name}" in review
+    assert f"Khối suy tôn {cases[0].unit_name}" in review
     assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
 
 

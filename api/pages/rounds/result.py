@@ -1,0 +1,90 @@
+"""What a round's pages say about its result: ties, places that are lost or stay empty, and who may still stand."""
+
+from collections.abc import Iterator, Sequence
+
+from api.pages.base.context import PageContext
+from api.services.acts.round_facts import are_awards_signed
+from api.services.queries.explanations import find_rulebook
+from suyton.domain.ballot.ballot import LineResult
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.ballot import is_result_contested
+from suyton.domain.round.bloc_round import BlocRound, may_unit_be_candidate, with_quotas
+from suyton.domain.round.leading import check_may_correct_scores
+from suyton.domain.round.places import Place, PlaceCause, count_free_places, list_places
+from suyton.domain.round.procedure import RoundStage
+
+
+def with_todays_members(ctx: PageContext, round_: BlocRound) -> BlocRound:
+    """Return the round with the members and quotas of its open ballot, or of one that would open now."""
+    if rulebook := find_rulebook(ctx.container.rulebooks, round_):
+        round_ = with_quotas(round_, rulebook)  # an earlier release did not store them
+    if round_.stage is RoundStage.BALLOTING:
+        return round_
+    unit_ids = (line.unit_id for line in round_.scores)
+    return round_.with_endings(ctx.name_lookup.unit_histories.map_endings(unit_ids, ctx.on or ctx.today))
+
+
+def may_adopt_scores(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> bool:
+    """Return whether a user whose role has that act may adopt or correct the scores now."""
+    rulebook = find_rulebook(ctx.container.rulebooks, round_)
+    if round_.stage is RoundStage.SCORING or rulebook is None:
+        return round_.stage is RoundStage.SCORING
+    is_contested = is_result_contested(nominations)
+    is_signed = are_awards_signed(ctx.container.case_queries, nominations, rulebook)
+    try:
+        check_may_correct_scores(round_, ctx.actor_for_forms, ctx.now, is_contested=is_contested, is_signed=is_signed)
+    except DomainError:
+        return False
+    return True
+
+
+def describe_result(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[str]:
+    """Yield, for each award, who holds its places, each tie, and each place that was lost or stays empty."""
+    places = list_places(round_, nominations)
+    if round_.tally and round_.stage not in {RoundStage.ADOPTED, RoundStage.BALLOTING}:
+        free, quotas = count_free_places(round_, places), {one.award_id: one.places for one in round_.quotas}
+        for award_id in dict.fromkeys((*quotas, *(one.line.award_id for one in places))):
+            own = [one for one in places if one.line.award_id == award_id]
+            sentences = [*_describe_places(ctx, own)]
+            if (count := free.get(award_id, 0)) and not any(one.is_tied for one in own):
+                key = "page.result.empty" if count > 0 else "page.result.excess"
+                sentences.append(ctx.say(key, count=abs(count), of=quotas[award_id]))
+            if sentences:
+                yield f"{ctx.get_label('award_short', award_id)}: {' '.join(sentences)}"
+    proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
+    for one in round_.invited:
+        if (one.unit_id, one.award_id) not in proposed and one.due_at and one.due_at > ctx.as_of_time:
+            unit = round_.line(one.unit_id).unit_name
+            yield ctx.say("page.result.invited", unit=unit, award=one.award_id, until=one.due_at)
+
+
+def _describe_places(ctx: PageContext, places: Sequence[Place]) -> Iterator[str]:
+    names: dict[str, list[str]] = {"endorsed": []}
+    for one in places:
+        if key := _choose_sentence(one):
+            names.setdefault(key, []).append(one.line.unit_name)
+    return (ctx.say(f"page.result.{key}", names="; ".join(found)) for key, found in names.items() if found)
+
+
+def _choose_sentence(place: Place) -> str:
+    if place.has_left:
+        return "displaced" if place.cause is PlaceCause.DISPLACED else "withdrawn"
+    if place.is_held or place.is_tied:
+        return "endorsed" if place.is_held else "tied"
+    return _LOST_TIES.get(place.cause, "tie_lost") if place.result is LineResult.TIE_LOST else ""
+
+
+_LOST_TIES = {PlaceCause.SCORES: "tie_lost_on_scores", PlaceCause.SECOND_BALLOT: "tie_lost_in_ballot"}
+
+
+def describe_candidates_without_lead(
+    ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]
+) -> Iterator[str]:
+    """Warn of each nomination that awaits a fresh ballot, and would end if that opened on the present scores."""
+    rulebook = find_rulebook(ctx.container.rulebooks, round_)
+    for one in nominations:
+        is_waiting = one.stage is NominationStage.AWAITING_FRESH_BALLOT
+        if rulebook and is_waiting and not may_unit_be_candidate(round_, one.award_id, one.unit_id, rulebook):
+            yield ctx.say("page.result.not_leading", unit=one.unit_name, award=one.award_id)
