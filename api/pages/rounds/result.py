@@ -18,7 +18,7 @@ from suyton.domain.round.procedure import RoundStage
 
 def with_todays_members(ctx: PageContext, round_: BlocRound) -> BlocRound:
     """Return the round with the members and quotas of its open ballot, or of one that would open now."""
-    if rulebook := find_rulebook(ctx.container.rulebooks, round_):
+    if not round_.quotas and (rulebook := find_rulebook(ctx.container.rulebooks, round_)):
         round_ = with_quotas(round_, rulebook)  # an earlier release did not store them
     if round_.stage is RoundStage.BALLOTING:
         return round_
@@ -61,22 +61,25 @@ def describe_result(ctx: PageContext, round_: BlocRound, nominations: Sequence[N
 
 
 def _describe_places(ctx: PageContext, places: Sequence[Place]) -> Iterator[str]:
-    names: dict[str, list[str]] = {"endorsed": []}
+    names: dict[str, list[str]] = {"page.result.endorsed": []}
     for one in places:
         if key := _choose_sentence(one):
             names.setdefault(key, []).append(one.line.unit_name)
-    return (ctx.say(f"page.result.{key}", names="; ".join(found)) for key, found in names.items() if found)
+    return (ctx.say(key, names="; ".join(found)) for key, found in names.items() if found)
 
 
 def _choose_sentence(place: Place) -> str:
     if place.has_left:
-        return "displaced" if place.cause is PlaceCause.DISPLACED else "withdrawn"
+        return "page.result.displaced" if place.cause is PlaceCause.DISPLACED else "page.result.withdrawn"
     if place.is_held or place.is_tied:
-        return "endorsed" if place.is_held else "tied"
-    return _LOST_TIES.get(place.cause, "tie_lost") if place.result is LineResult.TIE_LOST else ""
+        return "page.result.endorsed" if place.is_held else "page.result.tied"
+    return _LOST_TIES.get(place.cause, "page.result.tie_lost") if place.result is LineResult.TIE_LOST else ""
 
 
-_LOST_TIES = {PlaceCause.SCORES: "tie_lost_on_scores", PlaceCause.SECOND_BALLOT: "tie_lost_in_ballot"}
+_LOST_TIES = {
+    PlaceCause.SCORES: "page.result.tie_lost_on_scores",
+    PlaceCause.SECOND_BALLOT: "page.result.tie_lost_in_ballot",
+}
 
 
 def describe_candidates_without_lead(

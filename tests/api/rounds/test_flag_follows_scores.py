@@ -156,14 +156,14 @@ async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(b
     assert "Còn trống 1/1 suất" in page.words
     assert f"{bloc.path}/scores?correct=1" not in page.links
     assert f"{bloc.path}/scores?correct=1" in (await open_as(client, STANDING_BODY, bloc.path)).links
-    assert loser in (await open_as(client, UNIT, "/")).links
+    assert loser in (await open_as(client, UNIT, "/tasks")).links
 
 
 async def test_the_invited_unit_finds_only_the_flag_on_its_form_after_the_report(bloc, own_province):
     await report_first_leader(bloc)
     await correct(bloc, 98)
     client = own_province.client
-    assert f"{bloc.path}/proposal" in (await open_as(client, UNIT, "/")).links
+    assert f"{bloc.path}/proposal" in (await open_as(client, UNIT, "/tasks")).links
     form_url = (await client.get(f"{bloc.path}/proposal")).headers["location"]
     assert FLAG in form_url
     assert not [one for one in (await open_page(client, form_url)).links if MERIT in one]

@@ -121,10 +121,10 @@ async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymou
 async def test_the_reason_of_an_amendment_is_not_shown_as_that_of_the_award(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "awarded")
     office, path = await sign_in_client(anonymous_client, STANDING_BODY), f"/nominations/{case['id']}"
-    body = {"signer_id": "pho-chu-tich", "title": "Đính chính", "reason": "Sai tên", "names": {case["id"]: "Sở Mới"}}
+    body = {"signer_id": "pho-chu-tich", "title": "Sửa đổi", "reason": "Sai tên", "names": {case["id"]: "Sở Mới"}}
     amendment = await office.open_case(f"/decisions/{case['decision_id']}/corrections", body)
     for login, act in (("pho-chu-tich", "signature"), ("van-thu", "issue")):
         person = await sign_in_client(anonymous_client, login)
         assert (await send_with_retries(person, f"/decisions/{amendment}/{act}", {"secret": SECRET})).is_success
     await wait_until(lambda: office.read(path), lambda found: found["outcome"] == "corrected")
-    assert "Lý do đính chính" in (await open_as(visitor, STANDING_BODY, path)).words
+    assert "Lý do sửa đổi" in (await open_as(visitor, STANDING_BODY, path)).words

@@ -43,7 +43,9 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     also = registrar.proposed(round_, "so-cong-thuong", MERIT)
     other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
     tied = replace(tally, lines=(one, other))
-    round_ = replace(round_, slate=(*round_.slate, decision.build_ballot_candidate(also)))
+    round_ = replace(
+        round_, slate=(*round_.slate, decision.build_ballot_candidate(also)), quotas=(bloc_round.Quota(MERIT, 1),)
+    )
     round_ = registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tied, registrar.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
