@@ -39,6 +39,12 @@ function move(event) {
   next.select?.();
 }
 
+// Typing replaces a standing score, which is only a placeholder. These keys and a double click edit it instead.
+function edit({ target, type, key }) {
+  if (!target.matches(".adoption input") || !(type === "dblclick" || ["F2", "Home", "End"].includes(key))) return;
+  target.value ||= target.placeholder.trim();
+}
+
 function fill(field, text) {
   const said = text.trim();
   if (field.type === "checkbox") field.checked = /^(x|có|yes|1|true)$/i.test(said);
@@ -109,6 +115,8 @@ for (const form of document.querySelectorAll("form[data-sum]")) {
   let later;
   const table = form.querySelector("table");
   table.addEventListener("keydown", move);
+  table.addEventListener("keydown", edit);
+  table.addEventListener("dblclick", edit);
   table.addEventListener("paste", paste);
   showReasons(form);
   form.addEventListener("input", () => {

@@ -102,6 +102,8 @@ class PageContext(PageFormatter):
     about: str = ""
     saved_at: datetime | None = None
     """The time of the draft that this request restored or saved."""
+    keeps_sent_form: bool = False
+    """Whether the submitted form stays a draft after its act succeeds, for use if the act is undone."""
     _restores_drafts: bool = False
     refusal: RedisplayedForm | None = None
     """A submitted form that was not carried out and is rendered again."""

@@ -141,12 +141,20 @@ async def _run_form_handler(
         key = form.get_text("key") if status == 503 else ""
         sentence, errors = await run_in_threadpool(_format_refusal_and_field_errors, ctx, error, form)
         return RedisplayedForm(sentence, form, status, key, tuple(form.stored), errors)
-    forget = ctx.container.database.form_drafts.delete_draft
-    await run_in_threadpool(forget, ctx.actor.account_id, ctx.form_draft_path, form.act_name, form.draft_edit)
+    await run_in_threadpool(_keep_or_delete_draft, ctx, form)
     receipt = done if isinstance(done, AnyReceipt) else None
     if onward := form.get_text("onward"):
         return ctx.redirect_with_receipt(to_safe_local_path(onward), receipt)
     return ctx.redirect_with_receipt(redirect_to if isinstance(redirect_to, str) else redirect_to(done), receipt)
+
+
+def _keep_or_delete_draft(ctx: PageContext, form: Form) -> None:
+    if ctx.keeps_sent_form:
+        with suppress(FormError):  # the act is done, with or without its draft
+            save_form_draft(ctx, form)
+    else:
+        drafts = ctx.container.database.form_drafts
+        drafts.delete_draft(ctx.actor.account_id, ctx.form_draft_path, form.act_name, form.draft_edit)
 
 
 async def _save_draft_with_uploads(ctx: PageContext, form: Form) -> Response:

@@ -23,6 +23,7 @@ from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, p
 from api.pages.decisions.signing_options import build_printable_draft_url, build_signing_options
 from api.pages.history.answers import Topic, load_log_status
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
+from api.pages.rounds.adoption import name_score_draft
 from api.pages.rounds.rounds import describe_missing_scores, find_case_rulebook, find_next_step, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes
@@ -30,6 +31,7 @@ from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.open_awards import can_unit_still_propose
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 from api.web.routing import SnapshotRoute
+from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseIndexRow,
@@ -281,8 +283,8 @@ def _render_unit_home(ctx: PageContext) -> Response:
     rounds = _list_own_open_rounds(ctx)
     cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
     led = [(one, find_next_step(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
-    # A round's next step stands for its task, and for the adoption that waits behind it.
-    named = {(one.chain, act) for one, step in led for act in (step and step.act, RoundAct.ADOPT_SCORES)}
+    # A round's next step stands for its task.
+    named = {(one.chain, step.act) for one, step in led if step}
     missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
     # Mending a dossier no longer helps once the bloc votes without it.
     waiting = [
@@ -298,6 +300,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
+        drafts=[(one, name) for one in ctx.saved_form_drafts if (name := _name_draft(ctx, one))],
         missed=missed,
         open_round_ids={one.id for one in rounds},
         notes={one.id: describe_missing_scores(ctx, one) for one, _ in led},
@@ -311,6 +314,10 @@ def _render_unit_home(ctx: PageContext) -> Response:
         stations=[*OPEN_STATIONS, "honoured"],
         step_of={stage: n for n, stages in enumerate(OPEN_STATIONS.values()) for stage in stages},
     )
+
+
+def _name_draft(ctx: PageContext, draft: FormDraft) -> str:
+    return name_score_draft(ctx, draft) if draft.act == RoundAct.ADOPT_SCORES else ctx.get_label("act", draft.act)
 
 
 def _collapse_similar_cases(cases: Sequence[CaseIndexRow]) -> list[tuple[CaseIndexRow, int]]:

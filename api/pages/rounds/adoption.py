@@ -2,6 +2,7 @@
 
 A cell's field is empty until somebody types into it, and shows the standing points as its placeholder. So the form and
 its draft hold only what was typed, and cannot bring back points that a unit or a cross-check has replaced since.
+An adoption's form stays a draft once it is sent, so that the grid opens with it again if the adoption is undone.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -22,13 +23,14 @@ from api.pages.rounds.open_dossiers import list_round_nominations
 from api.pages.rounds.result import may_adopt_scores
 from api.pages.rounds.scores import POINTS, REASON, ScoreCell, ScoreGrid, build_score_grid
 from api.web.routing import SnapshotRoute
+from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.round import score_table
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import ZERO, FinalScore, FinalSheet, KeptSheet, ScoreLine, SheetLine
-from suyton.domain.round.scores import count_scores_awaited, is_adoption_due, rank_units_with_tie_break
+from suyton.domain.round.scores import count_scores_awaited, rank_units_with_tie_break
 from suyton.domain.round.sheets import AdoptSheets
 from suyton.domain.text.written_points import parse_points
 
@@ -50,6 +52,7 @@ class UnitColumn:
     points: tuple[Decimal, ...]
     """The points that would be adopted, in table order."""
     total: Decimal | None
+    """None if the unit has no points, or if a typed cell is invalid."""
     is_raised: bool
     """Whether it would be adopted above a cross-check that the unit has voided by raising its self-score."""
     faults: tuple[FormError, ...]
@@ -87,7 +90,7 @@ def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -
     if reason and not texts and (corrects or not standing):
         faults.append(FormError("reason_without_points", REASON + unit.unit_id))
     points = tuple(merged.get(one.code, ZERO) for one in grid.table.criteria)
-    total = score_table.compute_total_score(grid.table, points) if merged else None
+    total = score_table.compute_total_score(grid.table, points) if merged and wrong.isdisjoint(texts) else None
     is_raised = not corrects and unit.is_raised_since_check and unit.is_above_check(total)
     return UnitColumn(unit, standing, typed, reason, points, total, is_raised, tuple(faults))
 
@@ -121,6 +124,23 @@ def _build_form_url(round_id: str, corrects: bool) -> str:
     return f"/rounds/{round_id}/scores" + ("?correct=1" if corrects else "")
 
 
+def _may_edit_scores(ctx: PageContext, round_: BlocRound) -> bool:
+    has_act = RoundAct.ADOPT_SCORES in rounds.list_allowed_round_acts(ctx, round_)
+    return has_act and may_adopt_scores(ctx, round_, list_round_nominations(ctx, round_))
+
+
+def name_score_draft(ctx: PageContext, draft: FormDraft) -> str:
+    """Name a draft of the grid; return an empty string if its author cannot send it now."""
+    round_id = draft.place.removeprefix("/rounds/").partition("/")[0]
+    round_ = ctx.container.case_queries.find_rounds_by_id([round_id]).get(round_id)
+    if round_ is None:
+        return ""
+    corrects = round_.stage is not RoundStage.SCORING
+    if draft.place != _build_form_url(round_id, corrects) or not _may_edit_scores(ctx, round_):
+        return ""
+    return ctx.say("page.scores.correct") if corrects else ctx.get_label("act", draft.act)
+
+
 @router.get("/scores")
 def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Response:
     """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
@@ -129,9 +149,7 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     if wall:
         return ctx.render_page("round/wall.html", round=round_, grid=grid, refresh=PROJECTOR_REFRESH_SECONDS)
     head, corrects = rounds.build_round_header_variables(ctx, round_), round_.stage is not RoundStage.SCORING
-    is_adopter = RoundAct.ADOPT_SCORES in head["acts"] and may_adopt_scores(
-        ctx, round_, list_round_nominations(ctx, round_)
-    )
+    is_adopter = _may_edit_scores(ctx, round_)
     awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
     ctx.form_draft_path = _build_form_url(round_id, corrects)
     draft = ctx.restore_form_draft() if is_adopter and not ctx.refusal else None
@@ -141,6 +159,10 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
     if is_editing:
         ctx.refusal = ctx.refusal or draft
     columns = _read_columns(ctx.submitted_form, round_, grid, corrects) if is_editing else {}
+    if is_editing and draft:
+        errors = [*_find_moved_scores(ctx, draft.form, columns, corrects), *_find_typing_errors(draft.form, columns)]
+        if errors:
+            ctx.refusal = replace(ctx.build_refused_form(draft.form, FormErrors(errors)), status=draft.status)
     return ctx.render_page(
         "round/scores.html",
         **head,
@@ -152,7 +174,6 @@ def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Resp
         columns=columns,
         outputs=_format_totals_and_ranks(ctx, round_, columns),
         scores_awaited=awaited,
-        is_due=corrects or is_adoption_due(round_, ctx.now),
         adoption_note=rounds.describe_missing_scores(ctx, round_) if is_adopter else "",
     )
 
@@ -173,14 +194,13 @@ async def preview_totals(round_id: str, ctx: SignedIn) -> Response:
 def _build_totals_response(ctx: PageContext, round_id: str, form: Form) -> Response:
     round_ = ctx.get_visible_round(round_id)
     columns = _read_columns(form, round_, build_score_grid(ctx, round_), round_.stage is not RoundStage.SCORING)
-    # A cell that is still blank is not an error yet.
-    faults = (fault for one in columns.values() for fault in one.faults if form.get_text(fault.field))
-    messages = {one.field: ctx.format_form_error(one) for one in faults}
+    messages = {one.field: ctx.format_form_error(one) for one in _find_typing_errors(form, columns)}
     return JSONResponse({**_format_totals_and_ranks(ctx, round_, columns), "faults": messages})
 
 
 def _set_draft_path(round_id: str, ctx: SignedIn, correct: str = "") -> PageContext:
     ctx.form_draft_path = _build_form_url(round_id, bool(correct))
+    ctx.keeps_sent_form = not correct
     return ctx
 
 
@@ -210,13 +230,24 @@ async def adopt_scores(
     return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
-def _find_form_errors(
+def _find_typing_errors(form: Form, columns: Mapping[str, UnitColumn]) -> Iterator[FormError]:
+    """Find the errors of a form that is not sent yet, in which a blank cell is none."""
+    return (fault for one in columns.values() for fault in one.faults if form.get_text(fault.field))
+
+
+def _find_moved_scores(
     ctx: PageContext, form: Form, columns: Mapping[str, UnitColumn], corrects: bool
 ) -> Iterator[FormError]:
     # An adoption also adopts the cells that nobody typed into, so the user must have seen them. A correction does not.
     current = {unit_id: one.shown_hash for unit_id, one in columns.items()}
     if not corrects and (moved := dict(current.items() ^ form.get_fields_with_prefix(SHOWN).items())):
         yield FormError("scores_moved", units="; ".join(sorted(map(ctx.name_lookup.get_unit_name, moved))))
+
+
+def _find_form_errors(
+    ctx: PageContext, form: Form, columns: Mapping[str, UnitColumn], corrects: bool
+) -> Iterator[FormError]:
+    yield from _find_moved_scores(ctx, form, columns, corrects)
     for unit_id, one in columns.items():
         yield from one.faults
         if one.needs_reason and not one.reason:

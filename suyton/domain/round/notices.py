@@ -102,7 +102,8 @@ class RoundNotices(Notices[BlocRound]):
     def _build_if_adopted_score_differs(self, unit_id: str, reason: str) -> Iterator[Notice]:
         line = self.case.line(unit_id)
         if line.is_adopted_otherwise:
-            facts = {"before": str(line.latest), "after": str(line.final_score)}
+            facts = {"variant": "unscored"} if line.latest is None else {"before": str(line.latest)}
+            facts["after"] = str(line.final_score)
             yield self._build_score_change("score_adopted", unit_id, facts, reason)
 
     def _build_score_change(self, code: str, unit_id: str, facts: Mapping[str, str], reason: str) -> Notice:

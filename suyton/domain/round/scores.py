@@ -205,11 +205,6 @@ def count_unchecked_scores(round_: BlocRound) -> int:
     return sum(line.self_score is not None and line.cross_score is None for line in round_.scores)
 
 
-def is_adoption_due(round_: BlocRound, at: datetime) -> bool:
-    """Return whether no score and no cross-check can still be expected."""
-    return at >= round_.scores_due_at or not (count_scores_awaited(round_, at) or count_unchecked_scores(round_))
-
-
 def adopt_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:

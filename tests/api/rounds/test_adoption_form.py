@@ -6,8 +6,9 @@ from decimal import Decimal
 import pytest
 
 from tests.api.callers import MERIT
-from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, UNIT
-from tests.api.rounds.bloc import Bloc
+from tests.api.nominations.stages import BLOC, BLOC_UNITS, DEPUTY, LEADER, UNIT
+from tests.api.rounds.bloc import LEADERS, Bloc
+from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.support.waiting import wait_until
@@ -15,6 +16,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.slow
 
 CRITERIA = [{"code": "A", "name": "Nhiệm vụ", "maximum": "60"}, {"code": "B", "name": "Cải cách", "maximum": "40"}]
+MOVED = "Bảng đang hiện điểm mới"
 SILENT_COLUMN = {f"points:{UNIT}:A": "59", f"points:{UNIT}:B": "39", f"reason:{UNIT}": "Hội nghị chấm"}
 
 
@@ -76,7 +78,7 @@ async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_it_is
     refused = await submit(scored, form, SILENT_COLUMN)
     assert (refused.status_code, await read_finals(scored)) == (422, {})
     page = read_page(refused.text)
-    assert "đã thay đổi trong lúc trang đang mở" in page.words
+    assert MOVED in page.words
     assert (await submit(scored, page.form("adopt_scores"), {})).status_code == 303
     assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
 
@@ -86,9 +88,41 @@ async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(s
     await send_sheet(scored, DEPUTY, first="60")
     draft_link = f"{scored.path}/scores#adopt_scores"
     assert draft_link in (await open_page(scored.province.client, "/tasks")).links
-    assert (await submit(scored, await open_form(scored, ""), {})).status_code == 303
+    page = await open_page(scored.province.client, f"{scored.path}/scores")
+    assert MOVED in page.words
+    assert (await submit(scored, page.form("adopt_scores"), {})).status_code == 303
     assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
     assert draft_link not in (await open_page(scored.province.client, "/tasks")).links
+
+
+async def test_after_an_undo_the_grid_has_what_the_adoption_had(scored):
+    typed = SILENT_COLUMN | {f"points:{DEPUTY}:A": "57", f"reason:{DEPUTY}": "Cộng nhầm", "remark": "Nhất trí"}
+    await submit(scored, await open_form(scored), typed)
+    await scored.do("taking-back", {})
+    page = await open_page(scored.province.client, f"{scored.path}/scores")
+    assert MOVED not in page.words
+    assert {name: page.form("adopt_scores").untouched[name][0] for name in typed} == typed
+    assert (await submit(scored, page.form("adopt_scores"), {f"points:{UNIT}:A": "50"})).status_code == 303
+    assert await read_finals(scored) == {DEPUTY: (97, 1), LEADER: (95.5, 2), UNIT: (89, 3)}
+
+
+async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_has_a_result(scored):
+    await submit(scored, await open_form(scored), SILENT_COLUMN)
+    await submit(scored, await open_form(scored, "?correct=1"), {f"points:{DEPUTY}:A": "57", "review": "keep"})
+    home, link = await open_page(scored.province.client, "/tasks"), f"{scored.path}/scores?correct=1#adopt_scores"
+    assert (link in home.links, "Sửa điểm" in home.words, "Chốt điểm" in home.words) == (True, True, False)
+    await scored.propose(UNIT, MERIT)
+    await scored.open_ballot()
+    await scored.vote_yes(BLOC_UNITS)
+    assert link not in (await open_as(scored.province.client, LEADER, "/tasks")).links
+
+
+@pytest.mark.parametrize(
+    ("url", "words"), [("{round}/scores", "Hội nghị chấm"), ("/notices", "đơn vị 98 điểm. Lý do: Hội nghị chấm")]
+)
+async def test_a_silent_unit_reads_why_it_got_its_score(scored, url, words):
+    await submit(scored, await open_form(scored), SILENT_COLUMN)
+    assert words in (await open_as(scored.province.client, UNIT, url.format(round=scored.path))).words
 
 
 async def read_main_buttons(bloc):
@@ -122,12 +156,24 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
     await assert_next("")
     await score(DEPUTY)
     await score(UNIT)
-    await assert_next("Phân công")
+    await assert_next("Chốt điểm")
     pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
     await bloc.do("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
-    await assert_next("Chấm chéo")
+    await assert_next("Chốt điểm")
     await check(DEPUTY, LEADER)
-    await assert_next("")
+    await assert_next("Chốt điểm")
+    assert 'class="main">Chốt điểm' in (await bloc.province.client.get(f"{bloc.path}/scores")).text
     await check(UNIT, DEPUTY)
     await check(LEADER, UNIT)
     await assert_next("Chốt điểm")
+
+
+async def test_the_leader_opens_overdue_scoring_before_registering(own_province):
+    year = get_this_year() - 1
+    await own_province.office.do(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
+    launch = {"bloc_id": BLOC, "year": year, "plan": "Chuyển đổi số."}
+    round_id = await (await own_province.sign_in(LEADER)).open_case("/rounds/launches", launch)
+    bloc = Bloc(own_province, f"/rounds/{round_id}")
+    assert await read_main_buttons(bloc) == ["Mở chấm điểm"] * 2
+    in_sight = (await own_province.client.get(bloc.path)).text.partition('<details class="rare"')[0]
+    assert f"{bloc.path}/acts/register" in in_sight

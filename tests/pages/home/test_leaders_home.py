@@ -14,7 +14,7 @@ pytestmark = pytest.mark.slow
 UNITS = LEADER, DEPUTY, _ = "van-phong", "thanh-tra", "so-tu-phap"
 
 
-async def test_adopting_is_not_the_main_step_while_cross_checks_are_missing(populated, visitor):
+async def test_adopting_is_the_main_step_also_while_cross_checks_are_missing(populated, visitor):
     populated.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2021, LEADER, DEPUTY, UNITS))
     round_ = populated.round("noi-chinh", 2021, LEADER)
     later = datetime.now(UTC) + timedelta(days=400)
@@ -24,7 +24,7 @@ async def test_adopting_is_not_the_main_step_while_cross_checks_are_missing(popu
     await sign_in(visitor, LEADER)
     home = (await visitor.get("/tasks")).text
     assert "Còn 3 đơn vị chưa được chấm chéo" in home
-    assert ("/rounds/2021.noi-chinh/checks" in home, "/rounds/2021.noi-chinh/scores" in home) == (True, False)
+    assert ("/rounds/2021.noi-chinh/checks" in home, "/rounds/2021.noi-chinh/scores" in home) == (False, True)
     page = (await visitor.get("/rounds/2021.noi-chinh")).text
-    assert '<a class="button main stretch" href="/rounds/2021.noi-chinh/checks"' in page
-    assert '<button type="submit">Chốt điểm' in (await visitor.get("/rounds/2021.noi-chinh/scores")).text
+    assert '<a class="button main stretch" href="/rounds/2021.noi-chinh/scores"' in page
+    assert '<button type="submit" class="main">Chốt điểm' in (await visitor.get("/rounds/2021.noi-chinh/scores")).text

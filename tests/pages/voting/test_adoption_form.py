@@ -46,6 +46,14 @@ async def test_the_totals_and_ranks_follow_what_is_typed(clerk):
     assert found["faults"] == {f"points:{AWAITED}:I.1": "Hãy nhập từ 0 đến 60."}
 
 
+@pytest.mark.parametrize("points", ["188", "-1"])
+async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(clerk, points):
+    form, cell = (await open_as(clerk, LEADER, FORM_URL)).form("adopt_scores"), f"points:{FILLED}:I.2"
+    found = (await clerk.post(f"/rounds/{BY_TABLE}/scores/sum", data=form.given | {cell: points})).json()
+    assert [found[name] for name in (f"total:{FILLED}", f"rank:{FILLED}", f"rank:{CHECKED}")] == ["–", "–", "1"]
+    assert [*found["faults"]] == [cell]
+
+
 def test_a_unit_is_told_its_one_reason_once():
     lines = tuple(SheetLine(code, Decimal(1), "Báo cáo chậm") for code in "AB")
     assert FinalSheet(FILLED, lines, "Báo cáo chậm").explained == "Báo cáo chậm"

@@ -6,7 +6,7 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
-from tests.factories.populated import AWAITED, BY_TABLE
+from tests.factories.populated import AWAITED, BY_TABLE, CHECKED, FILLED
 from tests.fixtures.browser import served, window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
@@ -75,3 +75,22 @@ async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types
     await reason.press("Enter")  # saves, and does not adopt
     await expect(page).to_have_url(f"/rounds/{BY_TABLE}/scores")
     await expect(first).to_have_value("60")
+
+
+async def test_a_standing_score_can_be_edited_in_part(page):
+    await page.goto(f"/rounds/{BY_TABLE}/scores?missing=1")
+    cell = page.locator(f'[name="points:{CHECKED}:I.1"]')
+    for key in ("End", "Backspace", "8"):
+        await cell.press(key)
+    await expect(cell).to_have_value("57,8")
+
+
+async def test_the_reasons_do_not_cover_the_grid(page):
+    await page.set_viewport_size({"width": 1280, "height": 600})
+    await page.goto(f"/rounds/{BY_TABLE}/scores?missing=1")
+    for unit_id in (CHECKED, FILLED, AWAITED):
+        await page.locator(f'[name="points:{unit_id}:I.1"]').fill("50")
+    await page.evaluate("scrollTo(0, 0)")
+    grid = await page.locator(".adoption .wide-table").bounding_box()
+    reason = await page.locator("[data-explains]:visible").first.bounding_box()
+    assert reason["y"] >= grid["y"] + grid["height"]
