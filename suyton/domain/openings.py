@@ -187,6 +187,7 @@ class Granting(Drafting):
         errors.MixedDestinations,
         errors.AwardAlreadyHeld,
         errors.AwardRepeated,
+        errors.NotLeading,
         errors.AllowanceUsedUp,
         errors.AllowanceReasonNeeded,
     ]

@@ -1,6 +1,6 @@
 """Every form of a page, with its input and the request that it must produce."""
 
-from datetime import UTC, date, datetime
+from datetime import UTC, datetime
 from decimal import Decimal
 from typing import Any
 
@@ -22,7 +22,6 @@ from suyton.domain.sitting.requests import (
     ExtendSitting,
     OpenItem,
     RecordDiffering,
-    RecordStandIn,
     SetAsideItem,
 )
 from suyton.domain.sitting.state import Aside, Guest
@@ -112,9 +111,6 @@ FORMS: list[Asked] = [
     ("uy-vien-01", "/sittings/s-1", {"text": "Chưa đủ thành tích"}, RecordDiffering(ME, "Chưa đủ thành tích")),
     ("uy-vien-01", "/sittings/s-2", {"nomination_ids": ["a"], "reason": "Nổi trội hơn"},
      of_sitting.BreakTie(ME, ("a",), "Nổi trội hơn")),
-    ("thu-ky", "/sittings/s-3",
-     {"member_id": "uy-vien-15", "account_id": "pho-so-y-te", "number": "12/GUQ", "dated_on": "2024-01-12"},
-     RecordStandIn(ME, "uy-vien-15", "pho-so-y-te", "12/GUQ", date(2024, 1, 12))),
     ("thu-ky", "/sittings/s-4", {"nomination_id": "a"}, OpenItem(ME, "a")),
     ("thu-ky", "/sittings/s-5", {}, CloseItem(ME, "s-5.i1")),
 

@@ -17,8 +17,8 @@ from suyton.domain.nomination.nomination import Clock
 from tests.simulation.director import Director, id_of
 from tests.simulation.games import Game, Opening, explore
 from tests.simulation.openings import changing_attendance, shared_initiatives, years_of_a_movement
-from tests.simulation.people import FIGHTER, NAMES, OWN_AWARD
-from tests.simulation.world import OUTSIDER, PROVINCE, UNITS
+from tests.simulation.people import FIGHTER, FLAG, NAMES, OWN_AWARD
+from tests.simulation.world import MEMBERS, OUTSIDER, PROVINCE, UNITS
 
 UNIT = UNITS[0]
 
@@ -123,6 +123,26 @@ async def draft_is_sent_back(d: Director) -> None:
     await d.do("decision.send_back", await d.draft(await d.appraise(UNIT)))
 
 
+async def flag_loses_its_lead(d: Director) -> None:
+    year = await d.do("round.open_round", year=2025)
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit)
+    scores = [{"unit_id": unit, "score": str(95 - place), "reason": "Chấm lại."} for place, unit in enumerate(UNITS)]
+    await d.do("round.adopt_scores", year, finals=scores)
+    flag = await d.propose(UNIT, FLAG, "merit", round_id=id_of(year))
+    await d.do("round.open_ballot", year)
+    await d.vote(UNITS)
+    await d.do("round.report_round", year)
+    await d.do(
+        "sitting.record_presence", await d.convene(await d.do("nomination.pass_appraisal", flag)), present=MEMBERS
+    )
+    await d.vote(MEMBERS)
+    overtaking = [{"unit_id": UNITS[1], "score": "98"}]
+    await d.do("round.adopt_scores", year, by="so-noi-vu", finals=overtaking, reason="Cộng sai.")
+    if not d.states[flag].holds:
+        await d.issue(flag)
+
+
 def _find_nothing(*_, **__) -> set:
     return set()
 
@@ -176,6 +196,12 @@ GUARDS = {
     ),
     Invariant.SAME_RULES: Guard("suyton.domain.rules.sharing.SharedRules.add", quota_changes_between_two_cases),
     Invariant.NOTHING_UNSEEN: Guard("suyton.domain.final_check.check.FinalCheck.list_doubts", award_beside_a_hold),
+    Invariant.ONLY_LEADERS: Guard(
+        "suyton.domain.round.leading._may_stand",
+        flag_loses_its_lead,
+        lambda *_: True,
+        ("suyton.adapters.persistence.decisions.final_checks._list_cases_without_required_lead",),
+    ),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True
     ),

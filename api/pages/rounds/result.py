@@ -43,16 +43,24 @@ def may_adopt_scores(ctx: PageContext, round_: BlocRound, nominations: Sequence[
 def describe_result(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[str]:
     """Yield, for each award, who holds its places, each tie, and each place that was lost or stays empty."""
     places = list_places(round_, nominations)
+    awaiting_ballot = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     if round_.tally and round_.stage not in {RoundStage.ADOPTED, RoundStage.BALLOTING}:
         free, quotas = count_free_places(round_, places), {one.award_id: one.places for one in round_.quotas}
         for award_id in dict.fromkeys((*quotas, *(one.line.award_id for one in places))):
             own = [one for one in places if one.line.award_id == award_id]
             sentences = [*_describe_places(ctx, own)]
-            if (count := free.get(award_id, 0)) and not any(one.is_tied for one in own):
+            waiting = [one.unit_name for one in awaiting_ballot if one.award_id == award_id]
+            if waiting:
+                sentences.append(ctx.say("page.result.waiting", names="; ".join(waiting)))
+            elif (count := free.get(award_id, 0)) and not any(one.is_tied for one in own):
                 key = "page.result.empty" if count > 0 else "page.result.excess"
                 sentences.append(ctx.say(key, count=abs(count), of=quotas[award_id]))
             if sentences:
                 yield f"{ctx.get_label('award_short', award_id)}: {' '.join(sentences)}"
+    yield from describe_invitations(ctx, round_, nominations)
+
+
+def describe_invitations(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[str]:
     proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
     for one in round_.invited:
         if (one.unit_id, one.award_id) not in proposed and one.due_at and one.due_at > ctx.as_of_time:

@@ -13,7 +13,6 @@ from suyton.domain.request import Request
 from suyton.domain.round import leading
 from suyton.domain.round.ballot import is_result_contested
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import Adoption, OnCandidates
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import Rulebooks
@@ -22,7 +21,7 @@ from suyton.ports import Rulebooks
 def add_round_facts(database: Database, rulebooks: Rulebooks, round_: BlocRound, request: Request[Any]) -> Request[Any]:
     if isinstance(request, OnCandidates):
         return replace(request, reconciles=True)
-    if not isinstance(request, Adoption) or round_.stage is RoundStage.SCORING:
+    if not isinstance(request, Adoption):
         return request
     cases, rulebook = database.cases.nominations_of_round(round_.id), rulebooks.of(round_)
     return replace(

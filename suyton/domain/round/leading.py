@@ -16,6 +16,7 @@ from suyton.domain.round.bloc_round import (
     BlocRound,
     LateInvitation,
     build_role_scopes,
+    count_leading_places,
     leads_bloc,
     list_unwithdrawn_candidates,
     may_unit_be_candidate,
@@ -112,6 +113,19 @@ def with_invitations(
     proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
     leaders = (one for one in (*before.invited, *new) if _may_stand(round_, one, rulebook))
     return replace(round_, invited=tuple(one for one in leaders if (one.unit_id, one.award_id) not in proposed))
+
+
+def with_first_invitations(
+    before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
+) -> BlocRound:
+    """Invite the leaders by the first adopted scores, for each award whose places the nominations would not fill."""
+    standing = [one.award_id for one in nominations if not one.is_closed and _may_stand(round_, one, rulebook)]
+    invited = (
+        one
+        for one in with_invitations(before, round_, nominations, at, rulebook).invited
+        if standing.count(one.award_id) < count_leading_places(round_, rulebook.award(one.award_id))
+    )
+    return replace(round_, invited=tuple(invited))
 
 
 def with_readmissions(round_: BlocRound, nominations: Sequence[Nomination], rulebook: Rulebook) -> BlocRound:

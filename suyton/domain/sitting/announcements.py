@@ -55,7 +55,7 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
         SittingAct.HOLD_SECOND_BALLOT: "tie_again",
         SittingAct.CANCEL: "tie_without_chair",
     }
-    for task in new_tasks if sitting.stage is SittingStage.TIED else ():
+    for task in new_tasks:
         if code := codes.get(task.act):
             key = f"{sitting.chain}:{at.isoformat()}:{code}:{task.account_id or task.role}"
             facts = {**build_sitting_notice_facts(sitting), **names}

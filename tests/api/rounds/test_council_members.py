@@ -164,8 +164,10 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
 async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(council, vote_by):
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
     sitting, other = await council.convene([here], vote_by=vote_by), await council.convene([elsewhere])
-    assert get_name(council, OUTSIDER) in (await open_as(council.province.client, SECRETARY, sitting)).words
-    assert (await council.record_letter(sitting, LEAVER, OUTSIDER)).is_success
+    form = (await open_as(council.province.client, SECRETARY, sitting)).form("record_stand_in")
+    letter = {"member_id": LEAVER, "account_id": OUTSIDER, "number": "12/GUQ", "dated_on": format_days_ahead(0)[:10]}
+    assert get_name(council, OUTSIDER) in form.text
+    assert (await send(council.province.client, form, letter)).status_code == 303
     stand_in = await council.province.sign_in(OUTSIDER)
     assert await list_notice_codes(stand_in, sitting) == ["sitting_convened"]
     assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]

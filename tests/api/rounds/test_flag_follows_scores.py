@@ -167,3 +167,20 @@ async def test_the_invited_unit_finds_only_the_flag_on_its_form_after_the_report
     form_url = (await client.get(f"{bloc.path}/proposal")).headers["location"]
     assert FLAG in form_url
     assert not [one for one in (await open_page(client, form_url)).links if MERIT in one]
+
+
+async def test_a_unit_that_the_conference_puts_first_is_asked_for_its_nomination(bloc):
+    await bloc.propose(LEADER, FLAG)
+    await bloc.propose(DEPUTY, MERIT)
+    await bloc.score(SCORES | {UNIT: 99})
+    await bloc.adopt(SCORES | {UNIT: 99})
+    unit = await bloc.province.sign_in(UNIT)
+    assert await list_task_acts(unit) == ["propose"]
+    assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
+    page = await open_as(bloc.province.client, LEADER, bloc.path)
+    assert "nay dẫn đầu khối" in page.form("open_ballot").text
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.propose(UNIT, FLAG)
+    page = await open_as(bloc.province.client, LEADER, bloc.path)
+    assert ("Chờ bỏ phiếu bổ sung" in page.words, "Còn trống" in page.words) == (True, False)

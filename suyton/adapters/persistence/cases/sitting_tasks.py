@@ -11,6 +11,7 @@ from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.sitting.announcements import announce_tie
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task, identify_task
@@ -20,11 +21,13 @@ def derive_sitting_tasks(session: Session, sitting: Sitting, at: datetime) -> tu
     return list_open_tasks(sitting, find_council_for_tie(session, sitting, at))
 
 
-def update_sitting_tasks(session: Session, sitting: Sitting, at: datetime) -> None:
-    """Store the sitting's tasks, and notify whoever now has to settle its tie."""
-    tasks, stored = derive_sitting_tasks(session, sitting, at), _identify_stored_tasks(session, sitting)
-    insert_notices(session, announce_tie(sitting, [one for one in tasks if identify_task(one) not in stored], at))
-    replace_tasks(session, sitting.chain, tasks)
+def derive_tasks_and_announce_tie(session: Session, sitting: Sitting, at: datetime) -> tuple[Task, ...]:
+    """Return the sitting's tasks, and notify whoever has to settle its tie and has no stored task for that yet."""
+    tasks = derive_sitting_tasks(session, sitting, at)
+    if sitting.stage is SittingStage.TIED:
+        stored = _identify_stored_tasks(session, sitting)
+        insert_notices(session, announce_tie(sitting, [one for one in tasks if identify_task(one) not in stored], at))
+    return tasks
 
 
 def _identify_stored_tasks(session: Session, sitting: Sitting) -> set[object]:
@@ -40,4 +43,5 @@ class SittingTasks(Queries):
                 return
         with self._transactions.open_write_session() as session:
             lock_audit_chain(session, sitting.chain)
-            update_sitting_tasks(session, session.get_one(SittingRow, sitting.id).state, at)
+            stored = session.get_one(SittingRow, sitting.id).state
+            replace_tasks(session, sitting.chain, derive_tasks_and_announce_tie(session, stored, at))

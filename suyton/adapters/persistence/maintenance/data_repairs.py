@@ -23,7 +23,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.audit.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.cases.excesses import forget_stored_excesses
-from suyton.adapters.persistence.cases.sitting_tasks import update_sitting_tasks
+from suyton.adapters.persistence.cases.sitting_tasks import derive_tasks_and_announce_tie
 from suyton.adapters.persistence.decisions.stalled_drafts import update_decision_tasks
 from suyton.adapters.persistence.maintenance.consistency import (
     derive_expected_subject_names,
@@ -102,7 +102,8 @@ class DataRepairs(Queries):
                 case Invariant.NO_DEAD_END, "decision":
                     update_decision_tasks(session, session.get_one(DecisionRow, id_).state, at)
                 case Invariant.NO_DEAD_END, "sitting":
-                    update_sitting_tasks(session, session.get_one(SittingRow, id_).state, at)
+                    tasks = derive_tasks_and_announce_tie(session, session.get_one(SittingRow, id_).state, at)
+                    replace_tasks(session, violation.subject, tasks)
                 case Invariant.NO_DEAD_END, _:
                     replace_tasks(session, violation.subject, _derive_tasks(session, subject_type, id_))
                 case ((Invariant.OUTCOME_ANNOUNCED | Invariant.NOTICES_TRUE), _):

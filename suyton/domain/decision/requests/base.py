@@ -14,6 +14,7 @@ FINAL_CHECK_REFUSALS = (
     errors.AwardAlreadyHeld,
     errors.AwardRepeated,
     errors.PrizeAlreadyPaid,
+    errors.NotLeading,
     errors.AllowanceUsedUp,
     errors.AllowanceReasonNeeded,
     errors.MovementNotEntered,

@@ -242,7 +242,7 @@ class CloseHold(OnNomination):
     notice = (UNIT, "nomination_hold_closed")
     endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
     example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
-    refusals = [errors.CaseHeld]
+    refusals = [errors.CaseHeld, errors.NotLeading]
 
     @property
     def outcome(self) -> str:
