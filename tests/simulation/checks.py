@@ -409,6 +409,8 @@ class Checks:
         for task in self._view.tasks:
             if task.subject in states and task.act not in STARTED_BY:
                 stage = states[task.subject].stage
+                if task.act == "propose" and any(one.unit_id == task.scope_id for one in states[task.subject].invited):
+                    continue  # it opens a nomination in that round
                 rows = (row.transition for row in ROWS if task.subject.startswith(row.noun))
                 if not any(row.act == task.act and stage in row.at for row in rows):
                     yield Finding(rule, f"no row allows the task {task.act}", f"{task.subject}")

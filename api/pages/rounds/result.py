@@ -11,7 +11,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.ballot import is_result_contested
 from suyton.domain.round.bloc_round import BlocRound, may_unit_be_candidate, with_quotas
-from suyton.domain.round.leading import check_may_correct_scores
+from suyton.domain.round.leading import check_may_correct_scores, do_endings_change_lead
 from suyton.domain.round.places import Place, PlaceCause, count_free_places, list_places
 from suyton.domain.round.procedure import RoundStage
 
@@ -58,6 +58,10 @@ def describe_result(ctx: PageContext, round_: BlocRound, nominations: Sequence[N
             if sentences:
                 yield f"{ctx.get_label('award_short', award_id)}: {' '.join(sentences)}"
     yield from describe_invitations(ctx, round_, nominations)
+    if round_.has_result and not ctx.on and (rulebook := find_rulebook(ctx.container.rulebooks, round_)):
+        endings = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
+        if do_endings_change_lead(ctx.container.case_queries.get_round(round_.id), endings, nominations, rulebook):
+            yield ctx.say("page.result.lead_changed")
 
 
 def describe_invitations(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[str]:

@@ -10,9 +10,10 @@ from api.services.visibility import get_visible_round, get_visible_sitting
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
-from suyton.domain.ballot.paper_count import list_confirmed_counts
+from suyton.domain.ballot.paper_count import find_paper_count, list_confirmed_counts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.places import list_deciding_ballots
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
@@ -40,9 +41,11 @@ class SittingPaper(StrEnum):
 def list_round_paper_kinds(round_: BlocRound) -> tuple[RoundPaper, ...]:
     """List a round's papers: none before the count, and only the vote count record during a tie.
 
-    A vote on paper has its own signed minutes, so the service prints no second set.
+    A vote on paper has its own signed minutes, so the service prints none unless the bloc has also voted here.
     """
-    if round_.tally is None or round_.stage is RoundStage.BALLOTING or list_confirmed_counts(round_.paper_counts):
+    on_paper = {one.ballot_id for one in list_confirmed_counts(round_.paper_counts)}
+    is_all_on_paper = on_paper and all(one.tally.ballot_id in on_paper for one in list_deciding_ballots(round_))
+    if round_.tally is None or round_.stage is RoundStage.BALLOTING or is_all_on_paper:
         return ()
     if round_.stage is RoundStage.TIED:
         return (RoundPaper.VOTE_COUNT_RECORD,)
@@ -111,6 +114,8 @@ def render_sitting_pdf(
 
 
 def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
+    if case.tally and (on_paper := find_paper_count(case.paper_counts, case.tally.ballot_id)):
+        return on_paper.held_at
     entries = sources.case_queries.list_chain_entries(f"ballot:{case.tally.ballot_id}") if case.tally else ()
     ended = {BallotStage.COUNTED, BallotStage.VOID}
     counts = (one.entry.at for one in entries if one.entry.stage_to in ended)

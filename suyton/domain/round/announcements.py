@@ -1,6 +1,7 @@
 """The notices that follow from a change of a round, whichever act made it."""
 
 from collections.abc import Iterable, Iterator
+from datetime import datetime
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
 from suyton.domain.authority import Role
@@ -54,6 +55,12 @@ def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notic
         leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
         code = "tie_again" if after.needs_second_ballot else "tie_changed"
         yield from announce(code, [leader], step, facts | {"names": ", ".join(is_tied)})
+
+
+def announce_changed_lead(round_: BlocRound, key: str, at: datetime) -> Notice:
+    """Ask the standing body to apply a change of units that has changed who leads the bloc."""
+    office, facts = build_role_scopes(round_)[Role.STANDING_OFFICER], build_round_notice_facts(round_)
+    return Notice(f"{key}:{round_.id}", Role.STANDING_OFFICER, office, round_.chain, "lead_changed", at, facts=facts)
 
 
 def build_round_notice_facts(round_: BlocRound) -> dict[str, str]:

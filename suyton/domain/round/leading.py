@@ -1,8 +1,8 @@
 """The rule that an award for a bloc's leader follows the adopted scores. It runs after every change of either."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import Candidate, Withdrawal
@@ -25,6 +25,8 @@ from suyton.domain.round.bloc_round import (
 from suyton.domain.round.places import count_free_places, list_places
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.rules.rulebook import CandidateRule, Rulebook
+
+_SIGNED_STAGES = {NominationStage.AWARDED, NominationStage.FORWARDED}
 
 
 def list_contenders(nominations: Iterable[Nomination], rulebook: Rulebook) -> tuple[Nomination, ...]:
@@ -62,6 +64,35 @@ def check_may_correct_scores(
         raise ScoresSettled(variant="signed")
     if round_.has_result and Role.STANDING_OFFICER not in roles:
         raise ScoresSettled()
+
+
+def do_endings_change_lead(
+    round_: BlocRound, endings: Mapping[str, date] | None, nominations: Iterable[Nomination], rulebook: Rulebook
+) -> bool:
+    """Return whether today's mergers and dissolutions take the lead from a running case, or fill an empty place.
+
+    A round records them when its ballot opens. The standing body applies a later change by correcting the scores.
+    """
+    today, contenders = round_.with_endings(endings), list_contenders(nominations, rulebook)
+    if today == round_ or any(one.stage in _SIGNED_STAGES for one in contenders):
+        return False
+    running = [one for one in contenders if not one.is_closed and _may_stand(round_, one, rulebook)]
+    newly_leading = _list_new_leaders(round_, today, rulebook)
+    return any(not _may_stand(today, one, rulebook) for one in running) or any(
+        sum(one.award_id == award_id for one in running) < count_leading_places(round_, rulebook.award(award_id))
+        for _, award_id in newly_leading
+    )
+
+
+def _list_new_leaders(before: BlocRound, after: BlocRound, rulebook: Rulebook) -> list[tuple[str, str]]:
+    """List each unit with an award for which it has come to lead, or leads and exists again."""
+
+    def list_leaders(round_: BlocRound) -> list[tuple[str, str]]:
+        pairs = ((line.unit_id, award_id) for award_id in _list_leaders_awards(rulebook) for line in round_.voters)
+        return [(unit, award) for unit, award in pairs if may_unit_be_candidate(round_, award, unit, rulebook)]
+
+    former = list_leaders(before)
+    return [one for one in list_leaders(after) if one not in former]
 
 
 def reconcile(
@@ -104,12 +135,7 @@ def with_invitations(
 ) -> BlocRound:
     """Invite the new leaders that have no nomination. They get as long as for completing a returned dossier."""
     due_at = start_stage_clock(NominationStage.RETURNED, at, rulebook).due_at
-    offers = (
-        LateInvitation(line.unit_id, award_id, at, due_at)
-        for award_id in _list_leaders_awards(rulebook)
-        for line in round_.voters
-    )
-    new = (one for one in offers if not _may_stand(before, one, rulebook))
+    new = (LateInvitation(*one, at, due_at) for one in _list_new_leaders(before, round_, rulebook))
     proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
     leaders = (one for one in (*before.invited, *new) if _may_stand(round_, one, rulebook))
     return replace(round_, invited=tuple(one for one in leaders if (one.unit_id, one.award_id) not in proposed))

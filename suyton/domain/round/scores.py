@@ -228,10 +228,7 @@ def adopt_final_scores(
 def correct_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], reason: str, rulebook: Rulebook
 ) -> ScoredChange:
-    """Replace adopted scores. Omitted units keep their scores, and ``reason`` is the default reason for each change.
-
-    Raises ScoresUnchanged if no score changes.
-    """
+    """Replace adopted scores. Omitted units keep their scores, and ``reason`` is the default reason for each change."""
     scored, changes = {}, []
     for final in finals:
         line = round_.line(final.unit_id)
@@ -244,9 +241,7 @@ def correct_final_scores(
             changes.append(
                 f"{line.unit_name}: {NO_SCORE if line.final_score is None else line.final_score} → {score.total}"
             )
-    if not scored:
-        raise errors.ScoresUnchanged()
-    return _apply_final_scores(round_, scored, rulebook, {CORRECTED_SCORES_FACT: "; ".join(changes)})
+    return _apply_final_scores(round_, scored, rulebook, {CORRECTED_SCORES_FACT: "; ".join(changes)} if changes else {})
 
 
 def _apply_final_scores(

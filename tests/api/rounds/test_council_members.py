@@ -12,11 +12,12 @@ from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.rules.terms import Station
 from tests.api.callers import do_with_retries, format_days_ahead, read_problem
 from tests.api.nominations.stages import SECRETARY
-from tests.api.rounds.bloc import list_notice_codes
+from tests.api.rounds.bloc import format_today, list_notice_codes
 from tests.api.rounds.council import CHAIR, MEMBERS, VICE_CHAIRS, Council
 from tests.pages.page_reading import open_page, send
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
+from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 *STAYING, LEAVER = MEMBERS
@@ -165,9 +166,10 @@ async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(c
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
     sitting, other = await council.convene([here], vote_by=vote_by), await council.convene([elsewhere])
     form = (await open_as(council.province.client, SECRETARY, sitting)).form("record_stand_in")
-    letter = {"member_id": LEAVER, "account_id": OUTSIDER, "number": "12/GUQ", "dated_on": format_days_ahead(0)[:10]}
+    letter = {"member_id": LEAVER, "account_id": OUTSIDER, "number": "12/GUQ", "dated_on": format_today()}
+    scan = {"paper:stand_in_appointment": ("giay-uy-quyen.pdf", build_plain_pdf(), "application/pdf")}
     assert get_name(council, OUTSIDER) in form.text
-    assert (await send(council.province.client, form, letter)).status_code == 303
+    assert (await send(council.province.client, form, letter, scan)).status_code == 303
     stand_in = await council.province.sign_in(OUTSIDER)
     assert await list_notice_codes(stand_in, sitting) == ["sitting_convened"]
     assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]

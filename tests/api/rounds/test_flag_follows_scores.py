@@ -1,7 +1,7 @@
 """The flag goes to the unit that leads its bloc, whenever the scores are corrected."""
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 
 import pytest
@@ -152,7 +152,7 @@ async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(b
     assert (await own_province.wait_until_past(loser, "in_ballot"))["outcome"] == "bloc_tie_lost"
     client = own_province.client
     page = await open_as(client, LEADER, bloc.path)
-    assert "không được chọn vì điểm thấp hơn" in page.words
+    assert "không được chọn vì khi kiểm phiếu có điểm thấp hơn" in page.words
     assert "Còn trống 1/1 suất" in page.words
     assert f"{bloc.path}/scores?correct=1" not in page.links
     assert f"{bloc.path}/scores?correct=1" in (await open_as(client, STANDING_BODY, bloc.path)).links
@@ -183,4 +183,65 @@ async def test_a_unit_that_the_conference_puts_first_is_asked_for_its_nomination
     await bloc.vote_yes(BLOC_UNITS)
     await bloc.propose(UNIT, FLAG)
     page = await open_as(bloc.province.client, LEADER, bloc.path)
-    assert ("Chờ bỏ phiếu bổ sung" in page.words, "Còn trống" in page.words) == (True, False)
+    assert ("Chờ bỏ phiếu bổ sung" in page.words, "Còn trống 1/1" in page.words) == (True, False)
+
+
+async def apply_change_of_units(bloc):
+    """Check that the standing body is told that another unit leads, and do what it is told."""
+    assert "lead_changed" in await list_notice_codes(bloc.office, bloc.path)
+    assert "đã làm thay đổi đơn vị dẫn đầu" in (await open_as(bloc.province.client, STANDING_BODY, bloc.path)).words
+    unchanged = {"finals": [], "reason": "Đơn vị thay đổi"}
+    await bloc.do("adoption", unchanged, by=STANDING_BODY)
+    assert (await bloc.do("adoption", unchanged, by=STANDING_BODY, status=409))["code"] == "scores_unchanged"
+
+
+async def test_the_lead_returns_to_a_unit_whose_dissolution_is_taken_back(bloc, own_province):
+    runner_up = await bloc.propose(DEPUTY, FLAG)
+    scores = {UNIT: 99, DEPUTY: 90, LEADER: 80}
+    await bloc.score(scores)
+    await bloc.end_unit(UNIT)
+    await bloc.adopt(scores)
+    await bloc.open_ballot()
+    await bloc.vote_yes([LEADER, DEPUTY])
+    await bloc.do("report", {})
+    drafted = await advance_nomination(own_province.client, get_id(runner_up), "in_signing")
+    await bloc.office.do(f"/units/{UNIT}/taking-back", {"reason": "Ghi nhầm đơn vị"})
+    signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
+    assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
+    await apply_change_of_units(bloc)
+    assert (await read_hold(bloc, runner_up))["cause"] == "lead_lost"
+    assert (await bloc.office.read(await bloc.propose(UNIT, FLAG)))["stage"] == "awaiting_fresh_ballot"
+
+
+async def test_the_next_unit_may_stand_if_the_top_scorer_is_dissolved_after_the_ballot(bloc):
+    await bloc.propose(LEADER, MERIT)
+    scores = {UNIT: 99, DEPUTY: 90, LEADER: 80}
+    await bloc.score(scores)
+    await bloc.adopt(scores)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    await bloc.end_unit(UNIT)
+    await apply_change_of_units(bloc)
+    assert (await bloc.office.read(await bloc.propose(DEPUTY, FLAG)))["stage"] == "awaiting_fresh_ballot"
+
+
+async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
+    first = await bloc.propose(LEADER, FLAG)
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+    count = {
+        "held_at": datetime.now(UTC).isoformat(),
+        "ballot_papers": 3,
+        "votes": [{"nomination_id": get_id(first), "yes": 3, "no": 0}],
+        "minutes": await (await bloc.province.sign_in(LEADER)).hand_in("ballot_minutes"),
+    }
+    await bloc.do("paper-counts", count)
+    (entered,) = (await bloc.read())["paper_counts"]
+    await bloc.do(f"paper-counts/{entered['ballot_id']}/confirmation", {}, by=STANDING_BODY)
+    minutes = f"{bloc.path}/papers/bloc_minutes"
+    assert (await bloc.office.ask(minutes)).json()["code"] == "not_drawn"
+    await correct(bloc, 98)
+    await bloc.propose(UNIT, FLAG)
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    assert (await bloc.office.ask(minutes)).is_success

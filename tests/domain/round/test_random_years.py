@@ -149,6 +149,7 @@ def play_year(seed):
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(900)
 @pytest.mark.parametrize("seeds", [range(300), pytest.param(range(300, 3000), marks=pytest.mark.exhaustive)])
 def test_no_sequence_breaks_an_invariant_of_the_ballot(seeds):
     played = Counter(move[0] for seed in seeds for move in play_year(seed))

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.cases.allowances import list_uses_if_decided, list_uses_to_check
+from suyton.adapters.persistence.organisation.bloc_leads import without_undone_endings
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.records.claims import read_achievement_periods, read_claim_holders
 from suyton.adapters.persistence.records.namesakes import (
@@ -225,7 +226,7 @@ def _list_cases_without_required_lead(session: Session, checks: Sequence[FinalCh
 
 def _read_rounds(session: Session, ids: Collection[str]) -> dict[str, BlocRound]:
     rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(ids))) if ids else ()
-    return {one.id: one for one in rounds}
+    return {one.id: without_undone_endings(session, one) for one in list(rounds)}
 
 
 def _read_recipients(session: Session, decision: Decision) -> list[Nomination]:

@@ -17,6 +17,7 @@ from suyton.adapters.persistence.audit.log import (
 from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
 from suyton.adapters.persistence.cases.ballot_box import restore_absorbed_voters
 from suyton.adapters.persistence.mapping import from_row, to_row
+from suyton.adapters.persistence.organisation.bloc_leads import notify_of_changed_leads
 from suyton.adapters.persistence.organisation.queries import (
     find_responsible_province,
     list_province_unit_ids,
@@ -212,6 +213,7 @@ class Units(Queries):
             if before.ending:
                 session.execute(delete(UnitEndingRow).filter_by(unit_id=unit_id))
                 restore_absorbed_voters(session, f"{chain}:{head.length}", at)
+                notify_of_changed_leads(session, unit_id, f"{chain}:{head.length}", at)
             else:
                 session.execute(delete(UnitNameRow).filter_by(unit_id=unit_id, valid_from=before.names[-1].valid_from))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
@@ -234,6 +236,9 @@ class Units(Queries):
             head = lock_audit_chain(session, chain)
             check_expected_revision(expected_revision, head.length)
             session.add(row)
+            if isinstance(row, UnitEndingRow):
+                session.flush()
+                notify_of_changed_leads(session, unit_id, f"{chain}:{head.length}", act.at)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def list_members_of_other_blocs(self, plan: BlocYear) -> tuple[str, ...]:
