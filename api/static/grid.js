@@ -117,6 +117,7 @@ for (const form of document.querySelectorAll("form[data-sum]")) {
   table.addEventListener("keydown", move);
   table.addEventListener("keydown", edit);
   table.addEventListener("dblclick", edit);
+  table.addEventListener("focusin", ({ target }) => target.matches(".adoption input") && target.select());
   table.addEventListener("paste", paste);
   showReasons(form);
   form.addEventListener("input", () => {

@@ -203,6 +203,8 @@ async def test_what_it_calls_optional_is_optional(caller, operations):
         least = {name: one.example[name] for name in needed}
         if not one.body:
             continue
+        if one.name.endswith("adoption"):  # the round's scores are adopted, and correcting them needs a reason
+            least["reason"] = "Cộng nhầm"
         answer = await one.answer(caller, least)
         code = "" if answer.is_success else answer.json()["code"]
         assert code not in LACKS, f"{one.name}: {answer.text}"

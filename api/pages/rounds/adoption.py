@@ -6,6 +6,7 @@ An adoption's form stays a draft once it is sent, so that the grid opens with it
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Annotated
@@ -15,7 +16,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
-from api.pages.base.form_handling import form_route
+from api.pages.base.form_handling import form_route, save_form_draft
 from api.pages.base.forms import AnyReceipt, Form, FormError, FormErrors, read_posted_form
 from api.pages.rounds import rounds
 from api.pages.rounds.leading_places import list_top_rank_awards
@@ -30,7 +31,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import ZERO, FinalScore, FinalSheet, KeptSheet, ScoreLine, SheetLine
-from suyton.domain.round.scores import count_scores_awaited, rank_units_with_tie_break
+from suyton.domain.round.scores import add_reason, count_scores_awaited, rank_units_with_tie_break
 from suyton.domain.round.sheets import AdoptSheets
 from suyton.domain.text.written_points import parse_points
 
@@ -56,6 +57,8 @@ class UnitColumn:
     is_raised: bool
     """Whether it would be adopted above a cross-check that the unit has voided by raising its self-score."""
     faults: tuple[FormError, ...]
+    earlier_reasons: Mapping[str, str]
+    """The reasons of the adopted points, by criterion. A correction adds its own to them."""
 
     @property
     def shown_hash(self) -> str:
@@ -68,7 +71,10 @@ class UnitColumn:
     @property
     def final_sheet(self) -> FinalSheet:
         why = "" if self.unit.latest is None else self.reason
-        lines = (SheetLine(code, points, why) for code, points in self.typed.items())
+        lines = (
+            SheetLine(code, points, add_reason(self.earlier_reasons.get(code, ""), why))
+            for code, points in self.typed.items()
+        )
         return FinalSheet(self.unit.unit_id, tuple(lines), self.reason)
 
 
@@ -92,7 +98,8 @@ def _read_column(form: Form, grid: ScoreGrid, unit: ScoreLine, corrects: bool) -
     points = tuple(merged.get(one.code, ZERO) for one in grid.table.criteria)
     total = score_table.compute_total_score(grid.table, points) if merged and wrong.isdisjoint(texts) else None
     is_raised = not corrects and unit.is_raised_since_check and unit.is_above_check(total)
-    return UnitColumn(unit, standing, typed, reason, points, total, is_raised, tuple(faults))
+    earlier = {cell.criterion.code: cell.final.reason for cell in cells if cell.final}
+    return UnitColumn(unit, standing, typed, reason, points, total, is_raised, tuple(faults), earlier)
 
 
 def _build_cell_error(grid: ScoreGrid, cell: ScoreCell, typed: Mapping[str, Decimal]) -> FormError:
@@ -106,16 +113,19 @@ def _read_columns(form: Form, round_: BlocRound, grid: ScoreGrid, corrects: bool
     return {unit.unit_id: _read_column(form, grid, unit, corrects) for unit in round_.scores}
 
 
-def _format_totals_and_ranks(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> dict[str, str]:
-    """Format each unit's total and rank as they would be adopted, by the name of their ``output`` element."""
+def _rank_columns(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> Mapping[str, int]:
     lines = [
         replace(one.unit, final_score=one.total, final_sheet=KeptSheet("", one.points), place=0)
         for one in columns.values()
     ]
     if round_.table and (rulebook := rounds.find_case_rulebook(ctx, round_)):
-        ranks = rank_units_with_tie_break(lines, round_.table, rulebook)
-    else:
-        ranks = score_table.compute_unit_ranks(score_table.sort_by_adopted_score(lines))
+        return rank_units_with_tie_break(lines, round_.table, rulebook)
+    return score_table.compute_unit_ranks(score_table.sort_by_adopted_score(lines))
+
+
+def _format_totals_and_ranks(ctx: PageContext, round_: BlocRound, columns: Mapping[str, UnitColumn]) -> dict[str, str]:
+    """Format each unit's total and rank as they would be adopted, by the name of their ``output`` element."""
+    ranks = _rank_columns(ctx, round_, columns)
     totals = {f"total:{id_}": ctx.format_number(one.total) or "–" for id_, one in columns.items()}
     return totals | {f"rank:{id_}": str(ranks.get(id_, "–")) for id_ in columns}
 
@@ -141,13 +151,34 @@ def name_score_draft(ctx: PageContext, draft: FormDraft) -> str:
     return ctx.say("page.scores.correct") if corrects else ctx.get_label("act", draft.act)
 
 
+def _render_wall(ctx: PageContext, round_: BlocRound, grid: ScoreGrid) -> Response:
+    """Render the projector view, with what the user has typed for the adoption so far."""
+    ctx.form_draft_path = _build_form_url(round_.id, corrects=False)
+    draft = ctx.restore_form_draft() if round_.stage is RoundStage.SCORING else None
+    if draft:
+        columns = _read_columns(draft.form, round_, grid, corrects=False)
+
+        def show_typed(cell: ScoreCell) -> ScoreCell:
+            points = columns[cell.unit.unit_id].typed.get(cell.criterion.code)
+            return cell if points is None else replace(cell, final=SheetLine(cell.criterion.code, points))
+
+        grid = ScoreGrid(
+            grid.table,
+            tuple(replace(unit, final_score=columns[unit.unit_id].total) for unit in grid.units),
+            _rank_columns(ctx, round_, columns),
+            tuple(replace(row, cells=tuple(map(show_typed, row.cells))) for row in grid.rows),
+        )
+    facts = {"grid": grid, "is_draft": draft is not None, "refresh": PROJECTOR_REFRESH_SECONDS}
+    return ctx.render_page("round/wall.html", round=round_, **facts)
+
+
 @router.get("/scores")
 def show_score_grid(round_id: str, ctx: SignedInAsOfDay, wall: str = "") -> Response:
     """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
     round_ = ctx.get_visible_round(round_id)
     grid = build_score_grid(ctx, round_)
     if wall:
-        return ctx.render_page("round/wall.html", round=round_, grid=grid, refresh=PROJECTOR_REFRESH_SECONDS)
+        return _render_wall(ctx, round_, grid)
     head, corrects = rounds.build_round_header_variables(ctx, round_), round_.stage is not RoundStage.SCORING
     is_adopter = _may_edit_scores(ctx, round_)
     awaited = 0 if corrects else count_scores_awaited(round_, ctx.now)
@@ -213,6 +244,8 @@ async def adopt_scores(
     round_, corrects = await run_in_threadpool(ctx.get_visible_round, round_id), bool(correct)
     columns = _read_columns(form, round_, await run_in_threadpool(build_score_grid, ctx, round_), corrects)
     if faults := [*_find_form_errors(ctx, form, columns, corrects)]:
+        with suppress(FormError):  # the last keystrokes may be newer than the draft
+            await run_in_threadpool(save_form_draft, ctx, form)
         raise FormErrors(faults)
     sent = [one for one in columns.values() if one.typed or (one.standing and not corrects)]
     if corrects and not sent:

@@ -244,6 +244,16 @@ def correct_final_scores(
     return _apply_final_scores(round_, scored, rulebook, {CORRECTED_SCORES_FACT: "; ".join(changes)} if changes else {})
 
 
+def add_reason(earlier: str, later: str) -> str:
+    return "; ".join(dict.fromkeys(filter(None, (*earlier.split("; "), *later.split("; ")))))
+
+
+def with_earlier_reasons(before: BlocRound, corrected: BlocRound) -> BlocRound:
+    """Keep why the conference changed each score, since a correction's reason only says what was wrong with it."""
+    reasons = ((one, add_reason(before.line(one.unit_id).final_reason, one.final_reason)) for one in corrected.scores)
+    return replace(corrected, scores=tuple(replace(one, final_reason=reason) for one, reason in reasons))
+
+
 def _apply_final_scores(
     round_: BlocRound, scores: Mapping[str, tuple[FilledSheet, SheetScore]], rulebook: Rulebook, noted: dict[str, str]
 ) -> ScoredChange:

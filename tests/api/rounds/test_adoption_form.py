@@ -177,3 +177,27 @@ async def test_the_leader_opens_overdue_scoring_before_registering(own_province)
     assert await read_main_buttons(bloc) == ["Mở chấm điểm"] * 2
     in_sight = (await own_province.client.get(bloc.path)).text.partition('<details class="rare"')[0]
     assert f"{bloc.path}/acts/register" in in_sight
+
+
+async def test_a_correction_keeps_the_reason_of_the_conference(scored):
+    cut = {f"points:{DEPUTY}:A": "37", f"reason:{DEPUTY}": "Giải ngân chậm"}
+    await submit(scored, await open_form(scored), SILENT_COLUMN | cut)
+    slip = {f"points:{DEPUTY}:A": "47", f"reason:{DEPUTY}": "Gõ nhầm"}
+    await submit(scored, await open_form(scored, "?correct=1"), slip)
+    assert "Giải ngân chậm; Gõ nhầm" in (await open_page(scored.province.client, f"{scored.path}/scores")).words
+    await scored.propose(UNIT, MERIT)
+    await scored.open_ballot()
+    await scored.vote_yes(BLOC_UNITS)
+    minutes = " ".join((await scored.province.read_paper(scored.path, "bloc_minutes", "papers")).split())
+    assert "Giải ngân chậm; Gõ nhầm" in minutes
+    assert "còn trống 01" in minutes
+
+
+async def test_a_refused_form_is_kept_as_the_draft_and_shown_on_the_big_screen(scored):
+    refused = await submit(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57.25"})
+    assert refused.status_code == 422
+    assert (await open_form(scored)).untouched[f"points:{DEPUTY}:A"] == ["57.25"]
+    await submit(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57"})
+    wall = await open_page(scored.province.client, f"{scored.path}/scores?wall=1")
+    assert "chưa được thông qua" in wall.words
+    assert ("55,5 57" in wall.words, "Tổng thông qua 97" in wall.words) == (True, True)
