@@ -21,9 +21,8 @@ from api.features.list_import.proposal_columns import (
 )
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK, SpreadsheetMapping
-from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
+from suyton.adapters.spreadsheets.spreadsheet_format import REMARK, Column, FindCode, SpreadsheetFormat
 from suyton.domain.features.history_import import phrases as history_phrases
-from suyton.domain.features.history_import.grants import GrantReader, says_not_yet_granted
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
 from suyton.domain.record.award_names import index_awards_by_name
@@ -31,7 +30,6 @@ from suyton.domain.record.earlier_awards import (
     BODY_MARK,
     AwardingBody,
     AwardReader,
-    count_awards,
     depends_on_body,
     find_award_name,
     find_body,
@@ -45,6 +43,7 @@ from suyton.domain.text import office_phrases
 from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
 from suyton.domain.text.phrases import find_all, split_at_first_separator, trim
 from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading, get_value
+from suyton.domain.text.reservations import says_not_granted
 from suyton.domain.text.short_forms import canonicalize_award_name
 from suyton.domain.text.written_dates import read_day
 
@@ -67,10 +66,6 @@ class HistoryFormat:
         self._award_choices = {name: rule.id for rule, both in names for name in both}
         self._award_ids = index_awards_by_name(setting.awards)
         self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
-        unit_names = (name for names in setting.unit_names.values() for name in names)
-        bare_names = (re.sub(r"(?i)^(tỉnh|thành phố) ", "", name) for name in setting.province_names)
-        headings = (self._heading(name) for name in (*labels.FACTS, *labels.DETAILS))
-        self._grants = GrantReader([*bare_names, *unit_names, *self._award_choices, *headings])
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
         self._name_award = cache(self._join_award_and_bodies)
@@ -91,13 +86,26 @@ class HistoryFormat:
             has_doubtful_name=has_doubtful_name,
             list_implied_texts=self._list_implied_texts,
             is_long=True,
-            build_splitter=partial(HistoryLayout, read_years=self._read_years, grants=self._grants),
+            build_splitter=partial(
+                HistoryLayout, read_years=self._read_years, answered=self._mapping.answers.get(REMARK, {})
+            ),
+            decision_field=labels.NUMBER,
             doubt_error="cell_fault.not_granted",
             guess_more_columns=labels.guess_fact_columns,
-            labels={
-                SECTION: Clues(read_label=self._read_section_label, is_label_also_a_name=True),
-                labels.AWARDING_BODY: Clues(read_label=self._read_body_label, is_label_also_a_name=True),
-            },
+            labels=[
+                Column(
+                    SECTION,
+                    self._heading("unit"),
+                    choices={names[0]: names[0] for names in self._setting.unit_names.values()},
+                    clues=Clues(read_label=self._read_section_label, is_label_also_a_name=True),
+                ),
+                Column(
+                    labels.AWARDING_BODY,
+                    self._heading("decided_by"),
+                    clues=Clues(read_label=self._read_body_label, is_label_also_a_name=True),
+                    shown_under=labels.NUMBER,
+                ),
+            ],
         )
 
     def _list_implied_texts(self, values: Mapping[str, str]) -> Iterator[str]:
@@ -291,12 +299,16 @@ class HistoryFormat:
     def _read_award(self, text: str) -> Reading:
         if text in self._award_choices or text in self._award_choices.values():
             return Read(self._award_choices.get(text, text))
-        if UNCLEAR_MARK in text or says_not_yet_granted(text):
+        if UNCLEAR_MARK in text or says_not_granted(text):
             return NotUnderstood()
         if known := self._award_ids.get(canonicalize_award_name(text)):
             return Read(known)
-        name = text.partition(BODY_MARK)[0] if depends_on_body(text) else text  # the reader judges the bodies
-        return self._awards.read(text) if self._grants.is_grant(name) or not count_awards(name) else NotUnderstood()
+        reading = self._awards.read(text)
+        return Guessed(reading.value) if isinstance(reading, Read) and self._is_answered(text) else reading
+
+    def _is_answered(self, award: str) -> bool:
+        """Return whether the user has said what this text means, so that it is looked up as it is written."""
+        return award in self._mapping.answers.get(labels.AWARD, {})
 
     def _read_section_label(self, label: str) -> str:
         """Return the last line of a title or group row that names a unit, or "".
@@ -405,7 +417,8 @@ class HistoryFormat:
         else ``awarding_body``) and from the suffix of the decision's ``number``.
         """
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
-        name = text if is_known or UNCLEAR_MARK in text or not self._grants.is_grant(text) else strip_lead_in(text)
+        is_kept = is_known or UNCLEAR_MARK in text or says_not_granted(text) or self._is_answered(text)
+        name = text if is_kept else strip_lead_in(text)
         if UNCLEAR_MARK in text or not depends_on_body(name):
             return name
         awarding_bodies = [body or awarding_body, history_phrases.read_decision_symbol(number)]

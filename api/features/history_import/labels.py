@@ -10,12 +10,12 @@ from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.domain.features.history_import.phrases import (
     guess_rating,
     read_decision_symbol,
-    says_revoked,
     split_decision,
     split_off_years,
 )
 from suyton.domain.record.earlier_awards import count_awards, find_award_name, find_body, is_body_name
 from suyton.domain.text.phrases import find_all, match_start, trim
+from suyton.domain.text.reservations import says_revoked
 
 FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
 DECISION = NUMBER, DAY, BODY = "decision_number", "decided_on", "decided_by"

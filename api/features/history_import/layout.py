@@ -7,7 +7,6 @@ table. The nearest place counts.
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import chain
 
-from api.features.history_import.doubts import GrantDoubts
 from api.features.history_import.labels import (
     AWARD,
     DECISION,
@@ -15,15 +14,15 @@ from api.features.history_import.labels import (
     FACTS,
     INITIATIVE,
     NAME,
-    NUMBER,
     YEAR,
     read_headings,
 )
 from api.features.history_import.row_facts import RowFacts, Slot
+from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
-from suyton.domain.features.history_import.grants import GrantReader
 from suyton.domain.text.readings import Reading
+from suyton.domain.text.reservations import says_not_granted, says_revoked
 
 
 class HistoryLayout:
@@ -31,8 +30,8 @@ class HistoryLayout:
 
     fields: Collection[str] = frozenset((*FACTS, *DETAILS))
 
-    def __init__(self, table: Table, read_years: Callable[[str], Reading], grants: GrantReader) -> None:
-        self._table, self._read_years, self._doubts = table, read_years, GrantDoubts(table, grants)
+    def __init__(self, table: Table, read_years: Callable[[str], Reading], answered: Collection[str]) -> None:
+        self._table, self._read_years = table, read_years
         columns = {column: name for column, name in table.columns.items() if name in self.fields}
         self._named = {c: read_headings(table.header.texts.get(c, ()), name == AWARD) for c, name in columns.items()}
         self._slots = [Slot(c, name, self._named[c]) for c, name in columns.items() if name in FACTS]
@@ -46,7 +45,16 @@ class HistoryLayout:
         for name in DETAILS:
             self._assign_details(name, [column for column in details if details[column] == name])
         for slot in self._slots:
-            slot.doubts = self._doubts.list_heading_doubts(slot.column, chain(*slot.details.values()))
+            slot.doubts = self._list_heading_doubts(slot, answered)
+
+    def _list_heading_doubts(self, slot: Slot, answered: Collection[str]) -> list[str]:
+        """List the heading that stops a slot's facts or was ``answered``, unless the user has chosen its field."""
+        table = self._table
+        columns = (slot.column, *chain(*slot.details.values()))
+        guessed = (c for c in columns if not (table.mapping.get_field(c) or c in table.remembered_columns))
+        headings = (to_question_text(" ".join(dict.fromkeys(table.header.texts.get(c, ())))) for c in guessed)
+        doubts = [one for one in headings if one in answered or says_not_granted(one) or says_revoked(one)]
+        return [] if table.header.is_template else doubts[:1]
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
         """Return whether the year, award, decision and body in a column's headings agree with those of the slot."""
@@ -79,8 +87,6 @@ class HistoryLayout:
             parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
         for part in parts:
-            doubts = self._doubts.list_row_doubts(row, texts, has_decision=bool(part.texts[NUMBER]))
-            part.doubts = [*doubts, *part.doubts]
             if is_continued and self._year_above and not part.texts[YEAR]:
                 part.texts[YEAR] = self._year_above
                 part.guessed.add(YEAR)

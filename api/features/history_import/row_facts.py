@@ -26,13 +26,11 @@ from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
-from suyton.domain.features.history_import.grants import says_not_yet_granted
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
     guess_rating,
     read_decision_symbol,
     says_no_award_or_rating,
-    says_revoked,
     split_decision,
     split_decision_cell,
     split_into_decisions,
@@ -42,6 +40,7 @@ from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends
 from suyton.domain.text.office_phrases import normalize_award_phrase
 from suyton.domain.text.phrases import find_all, match_start, trim
 from suyton.domain.text.readings import NotUnderstood, Reading, get_value
+from suyton.domain.text.reservations import says_not_granted, says_revoked
 from suyton.domain.text.written_dates import is_date_or_year, split_day_order
 
 
@@ -98,7 +97,7 @@ class Slot:
     """The year, award, decision and awarding body that its headings name, by field id."""
     details: dict[str, list[int]] = field(default_factory=dict)
     doubts: Sequence[str] = ()
-    """The headings that are not understood as a grant."""
+    """The headings about which the user must say, or has said, whether their facts are imported."""
 
 
 class RowFacts:
@@ -156,12 +155,10 @@ class RowFacts:
         pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
         parts = [(piece, part) for piece in pieces if (part := self._parse_cell_fragment(slot, piece))]
         # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
-        is_reserved = any(
-            map(says_not_yet_granted, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts))
-        )
+        is_reserved = any(map(says_not_granted, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts)))
         for _, part in parts:
             part.columns |= dict.fromkeys(part.texts, slot.column)
-            is_asked_about = any(says_not_yet_granted(part.texts.get(name, "")) for name in (AWARD, RATING))
+            is_asked_about = any(says_not_granted(part.texts.get(name, "")) for name in (AWARD, RATING))
             part.doubts = [text] if is_reserved and not is_asked_about else []
             yield part
 
@@ -326,7 +323,7 @@ class RowFacts:
         texts, context = part.texts, {**self._row.inherited, **slot.named}
         headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
         decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
-        part.doubts = [*headings, *part.doubts, *filter(says_not_yet_granted, decisions)]
+        part.doubts = [*headings, *part.doubts, *filter(says_not_granted, decisions)]
         if AWARD in texts:
             texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
             self._inherit_decision(part, context.get(NUMBER, ""))

@@ -4,13 +4,14 @@ A browser sends every control, changed or not. Only what differs from the reader
 correction, so that choosing another header row gives new guesses for the columns.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from api.features.list_import.list_preview import RowFilter, RowState
 from api.features.list_import.list_review import SpreadsheetReview, SpreadsheetSource
 from api.pages.base.forms import PASTED_TABLE_FIELD, Form, FormError, parse_count_or_none
-from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, SpreadsheetMapping, TableMapping
+from suyton.adapters.spreadsheets.spreadsheet_format import REMARK, TAKE
 from suyton.domain.documents import DocumentReference
 
 MAX_RANGE_ROWS = 100_000
@@ -33,13 +34,23 @@ def read_spreadsheet_and_mapping(
     numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_spreadsheet else ()))
     tables = (_read_sheet_layout_corrections(form, number) for number in dict.fromkeys(numbers))
     answers: dict[str, dict[str, str]] = {}
-    for question, answer in zip(form.get_all_values("question"), form.get_all_values("answer"), strict=False):
-        name, _, text = question.partition(":")
+    for name, text, answer in _read_answers(form, is_same_spreadsheet=is_same_spreadsheet):
         if answer.strip():
             answers.setdefault(name, {})[text] = answer.strip()
     changed = tuple(table for table in tables if table != TableMapping(table.table))
     is_unticked = form.get_text("fix_capitals.guess") and not form.get_text("fix_capitals")
     return source, SpreadsheetMapping(changed, answers, fix_capitals=not is_unticked)
+
+
+def _read_answers(form: Form, *, is_same_spreadsheet: bool) -> Iterator[tuple[str, str, str]]:
+    """Yield the field, text and answer of each question, and of each box whose rows are imported or left out."""
+    for question, answer in zip(form.get_all_values("question"), form.get_all_values("answer"), strict=False):
+        name, _, text = question.partition(":")
+        yield name, text, answer
+    if is_same_spreadsheet:
+        taken = set(form.get_all_values("taken"))
+        yield from ((REMARK, text, IGNORED) for text in form.get_all_values("taken.guess") if text not in taken)
+        yield from ((REMARK, text, TAKE if text in taken else IGNORED) for text in form.get_all_values("taken.asked"))
 
 
 def read_row_filter(form: Form) -> RowFilter:

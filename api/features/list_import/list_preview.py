@@ -128,6 +128,27 @@ class QuestionPreview:
 
 
 @dataclass(frozen=True)
+class TitleField(ListOption):
+    """A field that a title can give to its rows. Its `value` is the field under which an answer corrects that."""
+
+    suggestions: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class TitlePreview:
+    """A distinct title or group row, with what is taken from it by the `value` of each of the `title_fields`.
+
+    To correct a value, answer under that field with the title's `text` and the right words, or `-` to take nothing. To
+    skip the title's rows, answer `-` under `remark`.
+    """
+
+    text: str
+    rows: int
+    values: dict[str, str]
+    answers: dict[str, str]
+
+
+@dataclass(frozen=True)
 class PlannedChange:
     """One kind of change that the import makes, and whom it concerns."""
 
@@ -162,3 +183,5 @@ class ListPreview:
     """Those `errors` that concern no single row."""
     differences: list[PlannedChange] | None = None
     """If an import's file is read again: how today's reading differs from what was stored."""
+    titles: list[TitlePreview] = field(default_factory=list)
+    title_fields: list[TitleField] = field(default_factory=list)

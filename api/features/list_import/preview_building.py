@@ -18,6 +18,8 @@ from api.features.list_import.list_preview import (
     RowPreview,
     RowState,
     TablePreview,
+    TitleField,
+    TitlePreview,
 )
 from api.features.list_import.list_review import RowResult, SpreadsheetFindings
 from api.services.skipped_rows import Translator, format_cell_place
@@ -25,9 +27,12 @@ from suyton.adapters.spreadsheets.builder import format_column_letters
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
 from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     LAYOUT_QUESTIONS,
+    REMARK,
+    TITLE_PREFIX,
     Column,
     ParsedSpreadsheet,
     Question,
@@ -36,13 +41,16 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 from suyton.adapters.spreadsheets.table_finding import Table
 from suyton.domain.names import canonicalize_name, fold_for_search
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.readings import get_value
 
 SAMPLES_SHOWN = 3
 UNUSED_TEXTS_SHOWN = 10
 MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Further questions follow in the next preview."""
-OPTIONS_PER_TEXT_ANSWER = 20
+OPTIONS_PER_TEXT_ANSWER, OPTIONS_PER_REMARK = 20, 8
+MAX_TITLES_SHOWN = 300
+"""Further titles are shown with their rows."""
 ROWS_PER_PAGE = 100
 """Of a long spreadsheet, the preview shows this many rows and distinct errors."""
 
@@ -59,7 +67,7 @@ def build_spreadsheet_preview(
     questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown, key=rows.rank)))
     tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
     has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
-    columns = filled.spreadsheet_format.columns
+    columns, title_columns = filled.spreadsheet_format.columns, _list_title_columns(filled)
     return ListPreview(
         tables=tables,
         fields=[
@@ -78,7 +86,32 @@ def build_spreadsheet_preview(
         row_counts={state: rows.counts[state] for state in RowState},
         pages=pages,
         list_errors=format_grouped_cell_errors(ctx, (one for one in findings.faults if one.place not in rows.places)),
+        titles=list(_describe_titles(filled, title_columns, rows.list_titles(shown))),
+        title_fields=[
+            TitleField(TITLE_PREFIX + one.id, one.heading, list(one.labels.values())) for one in title_columns
+        ],
     )
+
+
+def _list_title_columns(filled: ParsedSpreadsheet) -> list[Column]:
+    """List the main fields that a title can give, and the minor ones that any title does give."""
+    given = {name for title in filled.titles for name in (*title.values, *title.answers)}
+    columns = (*filled.spreadsheet_format.columns, *filled.spreadsheet_format.labels) if filled.titles else ()
+    return [one for one in columns if one.clues.read_label and (one.id in given or not one.shown_under)]
+
+
+def _describe_titles(
+    filled: ParsedSpreadsheet, columns: Sequence[Column], shown: Collection[str]
+) -> Iterator[TitlePreview]:
+    by_id = {column.id: column for column in columns}
+    for position, title in enumerate(filled.titles):
+        if position < MAX_TITLES_SHOWN or title.answers or title.text in shown:
+            values = {
+                TITLE_PREFIX + name: by_id[name].labels.get(get_value(by_id[name].read(text)), text)
+                for name, text in title.values.items()
+            }
+            answers = {TITLE_PREFIX + name: text for name, text in title.answers.items()}
+            yield TitlePreview(title.text, title.rows, values, answers)
 
 
 def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
@@ -182,6 +215,10 @@ class _Rows:
     def _get_unused_texts(self, origin: Origin) -> tuple[str, ...]:
         return next((entry.unused for entry, _ in self._entries.get(origin, ())), ())
 
+    def list_titles(self, origins: Iterable[Origin]) -> set[str]:
+        labels = {self._rows[origin][1].labels for origin in origins}
+        return {to_question_text(text) for one in labels for texts in one for text in texts}
+
     def list_questions(self, origins: Iterable[Origin]) -> Iterator[Question]:
         for origin in origins:
             for entry, result in self._entries.get(origin, ()):
@@ -250,7 +287,8 @@ class _Questions:
         others.sort(key=lambda one: (bool(one.guess), one.is_name, -one.rows))
         room, chosen = MAX_OPTIONS_SHOWN, []
         for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *others)):
-            room -= 0 if question.answer else len(self._options.get(question.field, ())) or OPTIONS_PER_TEXT_ANSWER
+            size = OPTIONS_PER_REMARK if question.field == REMARK else len(self._options.get(question.field, ()))
+            room -= 0 if question.answer else size or OPTIONS_PER_TEXT_ANSWER
             if room >= 0 or question.answer:
                 chosen.append(question)
         for question in sorted(chosen, key=lambda one: bool(one.guess)):

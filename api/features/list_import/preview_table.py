@@ -1,10 +1,21 @@
-"""Arranges a spreadsheet's preview as one table, showing each question in the first row that it concerns."""
+"""Arranges a spreadsheet's preview: its titles, its remarks, and its rows with each question in the first that has it."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
 
 from api.features.list_import.forms import format_ranges
-from api.features.list_import.list_preview import ListPreview, QuestionPreview, RowPreview, RowState, TablePreview
+from api.features.list_import.list_preview import (
+    ListPreview,
+    QuestionPreview,
+    RowPreview,
+    RowState,
+    TablePreview,
+    TitlePreview,
+)
+from suyton.adapters.spreadsheets.spreadsheet_format import DAY_ORDER, REMARK
+
+Asked = tuple[int, QuestionPreview]
+"""A question, after its position in the preview."""
 
 
 @dataclass(frozen=True)
@@ -54,16 +65,19 @@ class PreviewTable:
 
     headings: dict[str, str]
     """By the id of each column's main field."""
+    titles: list[tuple[TitlePreview, Asked | None]]
+    """Each with the question whether its rows are imported, if that is asked."""
+    remarks: list[Asked]
     rows: list[ShownRow]
     heading_rows: list[ShownRow]
-    """Titles, headings and totals, which are folded away with the columns."""
-    shared_questions: list[tuple[int, QuestionPreview]]
-    """Those about a value that whole rows lack, with their positions."""
-    other_answers: list[tuple[int, QuestionPreview]]
+    """Titles, headings and totals, which are folded away with the bounds of the tables."""
+    shared_questions: list[Asked]
+    """Those about a value that whole rows lack, or about the dates of a whole column."""
+    other_answers: list[Asked]
     """The answered questions whose rows are left out, or on another page."""
     guessed_rows: dict[int, str]
     """The shown rows that the reader proposes to take, by table."""
-    has_unclear_columns: bool
+    has_unclear_bounds: bool
 
 
 def arrange_preview(preview: ListPreview) -> PreviewTable:
@@ -75,20 +89,25 @@ def arrange_preview(preview: ListPreview) -> PreviewTable:
     shown = [ShownRow(table, row, list(layout.arrange_entries(row))) for table, row in rows]
     others = [(position, one) for position, one in enumerate(preview.questions) if position not in layout.asked]
     is_filtered_to_headings = all(one.row.state is RowState.HEADING for one in shown)
-    columns = [column for table in preview.tables for column in table.columns]
+    remarks = {one.text: (position, one) for position, one in enumerate(preview.questions) if one.field == REMARK}
+    titles = [(title, remarks.pop(title.text, None)) for title in preview.titles]
     return PreviewTable(
         headings={group[0]: layout.labels[next(one for one in group if one in layout.used)] for group in layout.groups},
+        titles=titles,
+        remarks=list(remarks.values()),
         rows=[one for one in shown if one.row.state is not RowState.HEADING or is_filtered_to_headings],
         heading_rows=[one for one in shown if one.row.state is RowState.HEADING and not is_filtered_to_headings],
-        shared_questions=[(position, one) for position, one in others if not one.text],
+        shared_questions=[(position, one) for position, one in enumerate(preview.questions) if _is_shared(one)],
         other_answers=[(position, one) for position, one in others if one.text and one.answer],
         guessed_rows={
             one.table: format_ranges(row.number for row in one.rows if not row.reason) for one in preview.tables
         },
-        has_unclear_columns=bool(preview.list_errors)
-        or not preview.recipients
-        or any(one.is_doubtful or one.field != one.guess for one in columns),
+        has_unclear_bounds=bool(preview.list_errors) or not preview.recipients,
     )
+
+
+def _is_shared(question: QuestionPreview) -> bool:
+    return not question.text or question.field == DAY_ORDER
 
 
 class _Layout:
@@ -98,7 +117,8 @@ class _Layout:
         self._questions, fields = preview.questions, preview.fields[1:]  # the first is “not read”
         self.labels = {one.value: one.label for one in fields}
         self._hidden = {"subject_kind"} if preview.recipients.keys() == {"people"} else set()
-        self.asked: set[int] = set()
+        self.asked = {at for at, one in enumerate(self._questions) if one.field == REMARK or _is_shared(one)}
+        self._titles = {title.text for title in preview.titles}
         asked = (self._questions[position] for row in rows for entry in row.questions for position in entry)
         self.used = {
             fields[0].value,
@@ -114,7 +134,7 @@ class _Layout:
 
     def arrange_entries(self, row: RowPreview) -> Iterator[ShownEntry]:
         for values, positions, note in zip(row.entries, row.questions, row.notes, strict=True):
-            own = [position for position in positions if self._questions[position].text]
+            own = [position for position in positions if self._is_about_own_text(self._questions[position])]
             by_field = {self._questions[position].field: position for position in own}
             cells = [
                 [
@@ -128,6 +148,9 @@ class _Layout:
             cells[0] += (self._show("", "", at) for at in own if self._questions[at].field not in self.labels)
             yield ShownEntry(cells, note)
 
+    def _is_about_own_text(self, question: QuestionPreview) -> bool:
+        return not (_is_shared(question) or (question.field == REMARK and question.text in self._titles))
+
     def _show(self, field: str, value: str, position: int | None) -> ShownValue:
         """Build a preview cell. Attach the question at ``position``, if any; only its first cell shows the choices."""
         if position is None:
@@ -135,4 +158,5 @@ class _Layout:
         question, is_first = self._questions[position], position not in self.asked
         self.asked.add(position)
         chosen = (one.label for one in question.options if one.value == (question.answer or question.guess))
-        return ShownValue(field, question.label, value or next(chosen, ""), question, position, is_first)
+        value = question.text if question.field == REMARK else value or next(chosen, "")
+        return ShownValue(field, question.label, value, question, position, is_first)

@@ -19,7 +19,8 @@ from suyton.domain.text.written_dates import is_date_or_year
 TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có)[)\].]?", re.IGNORECASE)
 """A tick under a heading that is a value."""
 NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
-_PAST = "đã (được|đạt|nhận|khen)|năm trước|các năm|gần nhất|quá trình|liền kề"
+PAST = "đã (được|đạt|nhận|khen)|năm trước|các năm|gần nhất|quá trình|liền kề"
+"""Words in the heading of a column about earlier years."""
 
 
 def is_tick(clues: Clues, text: str) -> bool:
@@ -100,7 +101,7 @@ def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterat
     proposed = {column for column in columns if find_all("đề nghị", words[column])}
     for column in words.keys() - proposed:
         is_older = years[column] and (proposed or years[column] < max(years.values()))
-        if is_older or find_all(_PAST, words[column]):
+        if is_older or find_all(PAST, words[column]):
             yield column
 
 
@@ -146,7 +147,7 @@ def _guess_column_from_cell_values(
             is_free = is_name_split and fields[column] == name and heading.has_choices
         else:
             is_free = not words or heading.has_choices or heading.id == name
-        if is_free and not (heading.clues.skips_earlier_years and find_all(_PAST, words)):
+        if is_free and not (heading.clues.skips_earlier_years and find_all(PAST, words)):
             shares[column] = sum(heading.is_typical_cell_text(trim_name(c)) for c in cells) / len(cells)
     # Of equal columns, the name is the first; a proposed award follows those of earlier years.
     order = sorted(shares, reverse=heading.id != name)

@@ -38,10 +38,13 @@ class DateColumn:
         doubtful = [cell for cell in cells if self.depends_on_order(cell)]
         stored = [cell for cell in doubtful if cell.date_style]
         is_open = stored or (doubtful and self._order is DayOrder.MIXED)
-        # If nothing in the column tells how the default format was shown, the stored dates are a fair guess.
-        is_guess = own_order is None and all(cell.date_style is DateStyle.LOCAL for cell in stored)
-        guess = DAY_FIRST if is_guess and self._order is not DayOrder.MIXED else ""
+        guess = self._guess_answer(doubtful) if own_order is None and self._order is not DayOrder.MIXED else ""
         self.question = self._build_question(heading, (stored or doubtful)[0], answers, guess) if is_open else None
+
+    def _guess_answer(self, doubtful: Sequence[Cell]) -> str:
+        """Return the answer that keeps the stored dates, or "" if the column mixes styles so that no answer does."""
+        answers = {MONTH_FIRST if self._is_swapped[cell.date_style] else DAY_FIRST for cell in doubtful}
+        return answers.pop() if len(answers) == 1 else ""
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
         """Map each date style with an ambiguous order to whether the author saw the stored day and month swapped."""
@@ -77,4 +80,4 @@ class DateColumn:
             return append_day_order(text, self._order)
         shown = self._show(cell, text)
         readings = {DAY_FIRST: shown, MONTH_FIRST: swap_day_and_month(shown), EACH_DATE: shown + DayOrder.MIXED}
-        return readings[self.question.answer or DAY_FIRST]
+        return readings[self.question.value or DAY_FIRST]

@@ -15,7 +15,8 @@ from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_
 from suyton.adapters.spreadsheets.date_columns import DateColumn, infer_displayed_day_order
 from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
-from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, find_doubtful_remark, has_row_number
+from suyton.adapters.spreadsheets.remarks import Remark, RemarkFinder, to_question_text
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     NO_NAME,
@@ -29,11 +30,13 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
     SpreadsheetFormat,
 )
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
+from suyton.adapters.spreadsheets.titles import TitleReader
 from suyton.adapters.spreadsheets.unused_words import find_unused_words
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
 from suyton.domain.text.phrases import split_at_first_separator, trim, trim_name
 from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get_value
+from suyton.domain.text.reservations import says_revoked
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""
@@ -58,7 +61,8 @@ def parse_worksheets(
     saved: SavedMapping,
 ) -> ParsedSpreadsheet:
     """Read a spreadsheet with the user's corrections. Raises FileUnusable if it has too many entries."""
-    builder = _EntryBuilder(spreadsheet_format, mapping, saved)
+    titles = TitleReader((*spreadsheet_format.columns, *spreadsheet_format.labels), mapping.answers)
+    builder = _EntryBuilder(spreadsheet_format, mapping, saved, titles)
     tables = find_tables(
         pages,
         list(builder.headings.values()),
@@ -75,8 +79,10 @@ def parse_worksheets(
     entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
+    questions = tuple(builder.questions.values())
+    listed = tuple(titles.list_titles(read, {one.text for one in questions if one.field == REMARK}))
     return ParsedSpreadsheet(
-        spreadsheet_format, mapping, entries, tuple(tables), tuple(builder.questions.values()), tuple(builder.dropped)
+        spreadsheet_format, mapping, entries, tuple(tables), questions, tuple(builder.dropped), listed
     )
 
 
@@ -145,6 +151,7 @@ class _TableReader:
         self._doubtful_fields = {name for name in doubtful if name and self._columns[name].is_needed} - {self._name}
         self._numbering = {c for c, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
         self._read_tick = cache(self._convert_tick)
+        self._remarks = RemarkFinder(table, spreadsheet_format, builder.answers_about_remarks)
 
     def read_rows(self) -> Iterator[SpreadsheetEntry]:
         above: dict[str, str] = {}
@@ -165,12 +172,11 @@ class _TableReader:
             if continues and not self._builder.ask_about_missing_name(self._name_heading, empty_entry):
                 continue
             self._ask_about_dates(row, empty_entry)
-            remark = self._find_doubtful_remark(row, cells, parts)
+            remarks = self._list_open_remarks(row, cells, parts)
             for part in parts:
                 part.guessed |= carried
-                part.doubts = [*filter(None, [remark]), *part.doubts]
             dropped_before = len(self._builder.dropped)
-            entries = list(islice(self._build_entries(row, texts, parts, empty_entry), self._most_entries + 1))
+            entries = list(islice(self._build_entries(row, texts, parts, remarks, empty_entry), self._most_entries + 1))
             self._note_unused_words(row, cells, [*entries, *self._builder.dropped[dropped_before:]])
             yield from entries
 
@@ -200,15 +206,11 @@ class _TableReader:
         for entry in entries:
             entry.unused = unused
 
-    def _find_doubtful_remark(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> str:
-        """Return a remark such as “Không đạt” from the row's unmapped cells, unless it is already handled."""
-        table = self._table
-        unread = ((table.header.texts.get(c, ()), text) for c, text in cells.items() if c not in table.columns)
-        remark = "" if row.reason else find_doubtful_remark(unread)
-        is_handled = any(
-            remark in text for text in (*row.left_out, *(one for part in parts for one in part.texts.values()))
-        )
-        return "" if is_handled else remark
+    def _list_open_remarks(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> list[Remark]:
+        """List the remarks about a row, except a revocation for which an award was already skipped or questioned."""
+        handled = (*row.left_out, *(text for part in parts for text in part.texts.values()))
+        remarks = self._remarks.list_remarks(row, cells)
+        return [one for one in remarks if not (says_revoked(one.text) and any(one.text in text for text in handled))]
 
     def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], SpreadsheetEntry]:
         """Return the texts of a row's visible cells, and an entry that has only their locations and errors so far."""
@@ -275,7 +277,12 @@ class _TableReader:
         return [RowPart({})] if self._table.should_import_row(row) else []
 
     def _build_entries(
-        self, row: SheetRow, texts: dict[str, str], parts: Iterable[RowPart], empty_entry: SpreadsheetEntry
+        self,
+        row: SheetRow,
+        texts: dict[str, str],
+        parts: Iterable[RowPart],
+        remarks: Sequence[Remark],
+        empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
         for part in parts:
             places = {name: self._locate(column, row) for name, column in part.columns.items()}
@@ -285,7 +292,9 @@ class _TableReader:
                 faults=[*empty_entry.faults],
                 questions=[*empty_entry.questions],
             )
-            if not self._builder.ask_about_doubts(part.doubts, placed):
+            if not self._builder.ask_about_remarks(
+                [*remarks, *(Remark(one, stops=True) for one in part.doubts)], placed
+            ):
                 continue
             for one in self._format.expand(texts | part.texts):
                 yield from self._builder.build_entry_per_name(one, part.guessed | self._doubtful_fields, placed)
@@ -294,22 +303,31 @@ class _TableReader:
 class _EntryBuilder:
     """Converts the texts of entries to values, and collects those that were guessed or not understood."""
 
-    def __init__(self, spreadsheet_format: SpreadsheetFormat, mapping: SpreadsheetMapping, saved: SavedMapping) -> None:
+    def __init__(
+        self,
+        spreadsheet_format: SpreadsheetFormat,
+        mapping: SpreadsheetMapping,
+        saved: SavedMapping,
+        titles: TitleReader,
+    ) -> None:
         self._format, self._mapping, self._saved = spreadsheet_format, mapping, saved
         self._columns = {column.id: column for column in spreadsheet_format.columns}
         self._name = spreadsheet_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
-        self.headings = {column.id: self._build_heading_matcher(column) for column in spreadsheet_format.columns}
-        self.headings |= {name: Heading(name, (), clues=clues) for name, clues in spreadsheet_format.labels.items()}
+        self.headings = {one.id: self._build_heading_matcher(one, titles) for one in spreadsheet_format.columns}
+        self.headings |= {
+            one.id: Heading(one.id, (), clues=titles.correct_clues(one)) for one in spreadsheet_format.labels
+        }
+        self.answers_about_remarks = mapping.answers.get(REMARK, {})
         self.questions: dict[tuple[str, str], Question] = {}
         self.dropped: list[SpreadsheetEntry] = []
 
-    def _build_heading_matcher(self, column: Column) -> Heading:
+    def _build_heading_matcher(self, column: Column, titles: TitleReader) -> Heading:
         def is_choice(text: str) -> bool:
             found = self._look_up(column.id, text, False)
             return (found.guess if isinstance(found, Question) else found) not in {"", IGNORED}
 
-        clues = column.clues
+        clues = titles.correct_clues(column)
         if column.choices and not clues.recognize:
             clues = replace(clues, recognize=is_choice)
         words = (column.heading, *column.also_headed)
@@ -409,21 +427,27 @@ class _EntryBuilder:
         answer = self._mapping.answers.get(NO_NAME, {}).get(heading, "")
         return self.ask_about_layout(Question.about_layout(NO_NAME, heading, answer, guess=TAKE), entry)
 
-    def ask_about_doubts(self, doubts: Iterable[str], entry: SpreadsheetEntry) -> bool:
-        """Ask the user about each text that makes an entry doubtful; return False if an answer excludes the entry."""
-        answers = self._mapping.answers.get(REMARK, {})
-        texts = dict.fromkeys(" ".join(normalize_typed_text(text).split()) for text in doubts)
-        questions = [Question.about_layout(REMARK, text, answers.get(text, "")) for text in texts]
-        for question in sorted(questions, key=lambda one: one.answer != IGNORED):
-            if not self.ask_about_layout(question, entry):
-                return False
-            if not question.answer:
-                entry.faults.append(entry.build_cell_error(self._name, self._format.doubt_error, given=question.text))
+    def ask_about_remarks(self, remarks: Sequence[Remark], entry: SpreadsheetEntry) -> bool:
+        """Ask whether an entry with these remarks is imported; return False if an answer leaves it out."""
+        guesses = {to_question_text(one.text): TAKE for one in remarks}
+        guesses |= {to_question_text(one.text): "" for one in remarks if one.stops}
+        questions = [
+            Question.about_layout(REMARK, text, self.answers_about_remarks.get(text, ""), guess)
+            for text, guess in guesses.items()
+        ]
+        if any(question.answer == IGNORED for question in questions):
+            entry.questions += (self._count_row(question) for question in questions if question.answer)
+            self.dropped.append(entry)
+            return False
+        entry.questions += map(self._count_row, questions)
+        stops = (question.text for question in questions if not question.value)
+        entry.faults += (entry.build_cell_error(self._name, self._format.doubt_error, given=text) for text in stops)
         return True
 
     def _count_row(self, question: Question) -> Question:
         known = self.questions.setdefault((question.field, question.text), question)
         known.rows += 1
+        known.guess = known.guess and question.guess  # a remark may stop only some of its rows
         return known
 
     def _build_entries(

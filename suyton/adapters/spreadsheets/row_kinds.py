@@ -2,12 +2,13 @@
 
 import re
 import unicodedata
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
-from suyton.domain.text.phrases import find_all, match_start, normalize_phrase, trim_name
+from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.domain.text.phrases import match_start, trim_name
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})
 """The reasons for skipping a row that belongs to a list's frame."""
@@ -51,6 +52,11 @@ def is_title(text: str) -> bool:
     return text.isupper() or bool(_NEXT_TITLE.match(text.strip()))
 
 
+def is_frame_text(text: str) -> bool:
+    """Return whether a text is the motto or date of a letterhead, or a line of a signature block."""
+    return bool(match_start(_SIGNATURE, normalize_heading_text(text)))
+
+
 def is_column_numbering(row: Row) -> bool:
     return len(row) > 1 and all(_COLUMN_NUMBER.fullmatch(c.text.strip()) for c in row.values())
 
@@ -72,7 +78,7 @@ class Group:
 
 
 Labels = tuple[tuple[str, ...], ...]
-"""The texts that stand over a row: those of the titles, of each open group row, and of the last note between rows."""
+"""The texts that stand over a row: the sheet's name, the titles, each open group row and the last note between rows."""
 
 
 class OpenGroups:
@@ -84,17 +90,19 @@ class OpenGroups:
         self._groups: list[Group] = []
         self._earlier_titles: dict[str, str] = {}
         self._earlier_group_count = 0
+        self._sheet = ""
         self._title_texts: tuple[str, ...] = ()
         self._earlier_text_count = 0
         self._note: tuple[str, ...] = ()
         self.values: Mapping[str, str] = {}
         self.labels: Labels = ()
 
-    def start_next_table(self) -> None:
-        """Start the next table of a Word file. Values from earlier titles apply until a new title replaces them."""
+    def start_page(self, name: str, values: Mapping[str, str]) -> None:
+        """Start a worksheet, or the next table of a Word file, where earlier titles apply until they are replaced."""
         self._earlier_titles, self._titles = self._earlier_titles | self._titles, {}
         self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
-        self._note = ()
+        self._sheet, self._note = name, ()
+        self.add_title(values, ())
 
     def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
         """Add the field values given by the sheet's name or by a title row above the headings."""
@@ -105,7 +113,7 @@ class OpenGroups:
             del self._groups[: self._earlier_group_count]
             self._title_texts = self._title_texts[self._earlier_text_count :]
             self._earlier_group_count = self._earlier_text_count = 0
-        self._titles |= values
+        self._titles |= {name: text for name, text in values.items() if text != IGNORED}
         self._title_texts += tuple(texts)
         self._collect_values()
 
@@ -135,8 +143,8 @@ class OpenGroups:
     def _collect_values(self) -> None:
         groups, count = [group.values for group in self._groups], self._earlier_group_count
         sources = self._earlier_titles, *groups[:count], self._titles, *groups[count:]
-        self.values = {name: text for values in sources for name, text in values.items()}
-        self.labels = self._title_texts, *(group.texts for group in self._groups), self._note
+        self.values = {name: text for values in sources for name, text in values.items() if text != IGNORED}
+        self.labels = (self._sheet,), self._title_texts, *(group.texts for group in self._groups), self._note
 
 
 def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
@@ -163,7 +171,7 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
 def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
     """Return the field values that titles or labels state, by field id. A later text overrides an earlier one."""
     found = ((heading.id, heading.extract_value_from_title(text)) for text in texts for heading in headings)
-    return {name: value for name, value in found if value}
+    return {name: value for name, value in sorted(found, key=lambda pair: pair[1] != IGNORED) if value}
 
 
 class RowClassifier:
@@ -229,16 +237,3 @@ class RowClassifier:
             return self._is_apart
         is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(trim_name(text))
         return (self._is_apart or self._is_numbered) and not is_whole_row
-
-
-_REMARK_HEADING = "ghi chú|kết quả|tình trạng|trạng thái|ý kiến"
-_DOUBT = "không(?! có$|$)|chưa|(?<!thiết )(?<!chuẩn )bị|^loại$|hủy|hoãn|dừng|chờ|^trượt"
-
-
-def find_doubtful_remark(remarks: Iterable[tuple[Sequence[str], str]]) -> str:
-    """Given the headings and texts of a row's unread cells, return a remark such as “Không đạt”, or ""."""
-    for headings, text in remarks:
-        is_remark = not headings or find_all(_REMARK_HEADING, normalize_heading_text(" ".join(headings)))
-        if is_remark and find_all(_DOUBT, normalize_phrase(text)):
-            return " ".join(text.split())
-    return ""

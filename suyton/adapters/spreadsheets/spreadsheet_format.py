@@ -17,11 +17,13 @@ from suyton.domain.text.short_forms import canonicalize_award_name, index_name_v
 REMARK, NO_NAME, DAY_ORDER = "remark", "no_name", "day_order"
 TAKE, DAY_FIRST, MONTH_FIRST, EACH_DATE = "take", "day_first", "month_first", "each_date"
 LAYOUT_QUESTIONS = {
-    REMARK: (TAKE, IGNORED),  # a remark, heading or title puts an entry in doubt
+    REMARK: (TAKE, IGNORED),  # whether the rows with a remark, heading or title are imported
     NO_NAME: (TAKE, IGNORED),  # a row without a name may belong to the name above it
     DAY_ORDER: (DAY_FIRST, MONTH_FIRST, EACH_DATE),
 }
 """The answers to each question that is about how to read the list, and not about a value."""
+TITLE_PREFIX = "title_"
+"""Before a field's id, it names the answers that correct the value which a title gives to that field."""
 
 RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
@@ -170,8 +172,10 @@ class SpreadsheetFormat:
     build_splitter: Callable[[Table], RowSplitter] | None = None
     """Without it, a row has an entry for each value of the field whose clues have `split`."""
     guess_more_columns: ColumnGuesser | None = None
-    labels: Mapping[str, Clues] = field(default_factory=dict)
+    labels: Sequence[Column] = ()
     """The fields that only titles and group rows give. `refine` must remove them."""
+    decision_field: str = ""
+    """The field of the decision's number, if the rows are granted awards. Words such as “proposed” then stop them."""
     doubt_error: str = "cell_fault.doubtful_remark"
     """The wording key of the error for a text that puts an entry in doubt."""
     recipient_kind: str = "individual"
@@ -212,6 +216,16 @@ class Question:
     @property
     def value(self) -> str:
         return self.answer or self.guess
+
+
+@dataclass(frozen=True)
+class Title:
+    """A title or group row, and the texts that it gives to its rows by field id, with the user's `answers` applied."""
+
+    text: str
+    rows: int
+    values: Mapping[str, str]
+    answers: Mapping[str, str]
 
 
 @dataclass(slots=True)
@@ -259,6 +273,7 @@ class ParsedSpreadsheet:
     questions: tuple[Question, ...] = ()
     dropped: tuple[SpreadsheetEntry, ...] = ()
     """The entries that an answer leaves out."""
+    titles: tuple[Title, ...] = ()
 
     def collect_reusable_corrections(self) -> SavedMapping:
         """Collect the user's column and value corrections that also apply to later files."""

@@ -126,8 +126,7 @@ def find_tables(
     for page in pages:
         if not _is_drop_down_options_sheet(page):
             groups = groups if WORD_TABLE_TITLE.fullmatch(page.title) else OpenGroups(headings)
-            groups.start_next_table()
-            groups.add_title(extract_field_values_from_titles([page.title], headings), ())
+            groups.start_page(page.title, extract_field_values_from_titles([page.title], headings))
             reader = _TableFinder(page, headings, saved or {}, header_cells, groups)
             for header, numbers in reader.split_sheet_into_tables():
                 parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []

@@ -208,11 +208,6 @@ _NO_FACT = (
     r"(không|chưa|ko|k)( (có|đạt|xét|được|đủ|bình|đề nghị|đăng ký|xếp|đánh giá|tham gia|khen|công nhận|vào|về|tuyển)\b.*)?"
     r"|(đã |đang |mới )?(nghỉ|thai sản|đi học|chuyển (công tác|đi|đến|về)|tuyển( dụng)?$|tập sự|thôi việc)\b.*"
 )
-_REVOKED = (
-    r"^không (xét|đề nghị)\b.*\d{4}|"
-    r"(?<!không )(?<!không bị )(?<!chưa )(thu hồi|hủy bỏ|hủy|tước)"
-    r"( (theo|tại|quyết định|q[đd]|danh hiệu|bằng khen|giấy khen|khen thưởng|ngày|năm|tháng|do|vì|số|\d+\b(?! (tỷ|triệu|ha)))|$)"
-)
 
 
 @lru_cache(CACHED_TEXTS)
@@ -246,10 +241,3 @@ def names_disciplinary_measure(text: str) -> bool:
 def says_no_award_or_rating(text: str) -> bool:
     """Return whether a cell has a remark such as “Không xét” or “Nghỉ thai sản” instead of an award or rating."""
     return bool(match_whole(_NO_FACT, normalize_phrase(text)))
-
-
-@lru_cache(CACHED_TEXTS)
-def says_revoked(text: str) -> bool:
-    words = normalize_phrase(text)
-    is_name = words.isascii() and len(words.split()) > 1 and text.istitle()  # “Le Van Huy”
-    return bool(find_all(_REVOKED, words)) and not is_name

@@ -1,0 +1,178 @@
+"""Collects the titles, remarks and footnotes that bear on whether a row is imported.
+
+A text that plainly refuses an award stops its rows until the user answers. Every other remark is listed in the
+preview, and its rows are imported unless the user says otherwise.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from functools import cache
+from itertools import takewhile
+from typing import NamedTuple
+
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, PAST, TICK
+from suyton.adapters.spreadsheets.headings import normalize_heading_text
+from suyton.adapters.spreadsheets.row_kinds import Labels, is_title
+from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetFormat
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.names import normalize_typed_text
+from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
+from suyton.domain.text.reservations import says_not_granted, says_refused, says_revoked
+
+_REMARK = "ghi chú|chú thích|lưu ý|nhận xét|diễn giải|note|lý do(?! (khen|tặng|được))"
+_OUTCOME = "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|^xét|thẩm định|duyệt|đồng ý"
+_TICKED_OUTCOME = "công nhận|đạt|quyết định|q[đd]|khen|tặng"
+_COUNT = "phiếu|tỷ lệ|điểm|số lượng"
+_APPROVAL = r"(\w+ ){0,3}(duyệt|đồng ý)|kết (quả|luận)"
+"""A heading under which a bare “Không” is a refusal."""
+_GENERAL = "ghi chú|chú thích|lưu ý|căn cứ|điều [2-9]"
+"""Begins a paragraph that may state a rule, and say nothing about the rows."""
+_ABOUT_THE_LIST = r"((ghi chú|lưu ý) )?(đây|danh sách|dự thảo|bản nháp)|.*\bkính (đề nghị|trình)"
+_LONGEST_OUTCOME = 8
+"""A cell with more words describes an achievement."""
+_MARK = r"\(\*+\)|\*+|[¹²³]|\(\d\)"
+_FOOTNOTE = re.compile(rf"(?:^|(?<=[:;.]))\s*(({_MARK}).+?)(?=$|[;.] *(?:{_MARK}))", re.MULTILINE)
+"""A note that begins with a mark, such as “(*) Chưa ký”. One cell may hold several."""
+
+
+class Remark(NamedTuple):
+    """A text about a row, and whether the row waits for the user's answer about it."""
+
+    text: str
+    stops: bool = False
+
+
+def to_question_text(text: str) -> str:
+    return " ".join(normalize_typed_text(text).split())
+
+
+class RemarkFinder:
+    """Finds the remarks about each row of one table. Any text about a row counts if the user has ``answered`` it."""
+
+    def __init__(self, table: Table, spreadsheet_format: SpreadsheetFormat, answered: Collection[str]) -> None:
+        self._table, self._answered, self._decision_field = table, answered, spreadsheet_format.decision_field
+        self._rows = [row for row in table.rows if table.should_import_row(row)]
+        self._list_title_remarks = cache(self._find_title_remarks)
+        filled = {column for row in self._rows for column in row.cells}
+        unread = filled - table.columns.keys() - set(table.hidden_columns)
+        self._outcomes = set(filter(self._is_outcome_column, unread))
+        self._remarks = {c for c in unread if c not in table.header.texts or self._has_heading(c, _REMARK)}
+        self._expected = list(filter(self._has_passed_row, sorted(self._outcomes - self._remarks)))
+        self._decisions = [column for column, name in table.columns.items() if name == self._decision_field]
+        self._are_most_decided = 2 * sum(map(self._has_own_decision, self._rows)) > len(self._rows)
+        self._comments: dict[int, list[str]] = {}
+        for row_number, text in table.comments:
+            self._comments.setdefault(row_number, []).append(text)
+        notes = [*(row.text for row in table.rows if row.reason), *self._comments.get(0, ())]
+        marks = {mark for row in self._rows for mark in re.findall(_MARK, row.text)} if notes else set()
+        self._footnotes = {mark: text for note in notes for text, mark in _FOOTNOTE.findall(note) if mark in marks}
+        name = spreadsheet_format.name_column.id
+        self._shared = [] if table.header.is_template else list(self._find_table_remarks(name))
+
+    def list_remarks(self, row: SheetRow, texts: Mapping[int, str]) -> Iterator[Remark]:
+        """Yield the remarks about a row, given the texts of its visible cells."""
+        yield from self._list_title_remarks(row.labels, self._decision_field in row.inherited)
+        yield from self._shared
+        is_decided = self._has_own_decision(row)
+        for column in sorted(texts.keys() - self._table.columns.keys()):
+            for remark in self._read_cell(column, texts[column], is_decided):
+                yield Remark(remark.text) if row.reason else remark  # the user has ticked a skipped row
+        footnotes = (self._footnotes.get(mark) for mark in re.findall(_MARK, row.text)) if self._footnotes else ()
+        for note in filter(None, (*footnotes, *self._comments.get(row.number, ()))):
+            yield Remark(note, self._stops(note, is_decided))
+        empty = [column for column in self._expected if column not in texts]
+        if self._are_most_decided and not (is_decided or self._decision_field in row.inherited):
+            empty += self._decisions[:1]
+        yield from (Remark(f"{self._get_heading(column)}: –") for column in empty)
+
+    def _stops(self, text: str, is_decided: bool = False) -> bool:
+        """Return whether a text refuses an award. Beside a decision's number, “proposed” is about another award."""
+        is_refused = says_not_granted if self._decision_field and not is_decided else says_refused
+        return is_refused(text) or says_revoked(text)
+
+    def _is_answered(self, text: str) -> bool:
+        return bool(self._answered) and to_question_text(text) in self._answered
+
+    def _has_own_decision(self, row: SheetRow) -> bool:
+        return any(column in row.cells for column in self._decisions)
+
+    def _get_heading(self, column: int) -> str:
+        return " ".join(dict.fromkeys(self._table.header.texts.get(column, ())))
+
+    def _has_heading(self, column: int, pattern: str) -> bool:
+        return bool(find_all(pattern, normalize_heading_text(self._get_heading(column))))
+
+    def _collect_texts(self, column: int) -> set[str]:
+        return {row.cells[column].text.strip() for row in self._rows if column in row.cells}
+
+    def _is_outcome_column(self, column: int) -> bool:
+        has_only_ticks = all(map(_is_tick_or_blank, self._collect_texts(column)))
+        pattern = f"{_OUTCOME}|{_TICKED_OUTCOME}" if has_only_ticks else _OUTCOME
+        return self._has_heading(column, pattern) and not self._has_heading(column, f"{_COUNT}|{PAST}")
+
+    def _has_passed_row(self, column: int) -> bool:
+        """Return whether a column of outcomes is also filled for rows that passed, so that an empty cell stands out."""
+        heading, texts = self._get_heading(column), self._collect_texts(column)
+        return not self._stops(heading) and any(
+            _is_short(text) and not (self._stops(text) or NO_TICK.fullmatch(text)) for text in texts
+        )
+
+    def _read_cell(self, column: int, text: str, is_decided: bool) -> Iterator[Remark]:
+        heading = self._get_heading(column)
+        if column in self._outcomes and _is_tick_or_blank(text):
+            if bool(TICK.fullmatch(text)) == self._stops(heading):
+                is_plain = TICK.fullmatch(text) or (
+                    text.isalpha() and match_whole(_APPROVAL, normalize_heading_text(heading))
+                )
+                yield Remark(f"{heading}: {text}", bool(is_plain))
+        elif column in self._remarks or column in self._outcomes:
+            stops = self._stops(text, is_decided)
+            is_worded = len(text) > 1 and any(map(str.isalpha, text))
+            if not (stops or is_decided) and self._is_answered(whole_column := f"{heading}: …"):
+                yield Remark(whole_column)
+            elif stops or self._is_answered(text) or (is_worded and (column in self._remarks or _is_short(text))):
+                yield Remark(text, stops)
+        elif self._is_answered(text) or (_is_short(text) and says_refused(text)):
+            yield Remark(text)
+
+    def _find_title_remarks(self, labels: Labels, has_decision: bool) -> list[Remark]:
+        """List the titles and group rows that stop their rows, or need a look. The preview shows the others anyway."""
+        remarks = []
+        for text in (text for texts in labels for text in texts):
+            words = normalize_phrase(text)
+            is_annex_of_draft = self._decision_field and not has_decision and find_all("kèm theo quyết định", words)
+            if self._stops(text) and not self._table.header.is_template:
+                remarks.append(Remark(text, not match_start(_GENERAL, words)))
+            elif is_annex_of_draft or self._is_answered(text):
+                remarks.append(Remark(text))
+        return remarks
+
+    def _find_table_remarks(self, name_field: str) -> Iterator[Remark]:
+        """Yield what the heading of the names, the page's header and the notes below the table say against it."""
+        table = self._table
+        headings = (self._get_heading(column) for column, name in table.columns.items() if name == name_field)
+        yield from (Remark(one, self._stops(one)) for one in headings if self._stops(one) or self._is_answered(one))
+        below = takewhile(lambda row: row.reason, reversed(table.rows))
+        notes = (row.text for row in below if _is_note(row) and not is_title(row.text))
+        for note in (*notes, *self._comments.get(0, ())):
+            is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
+            if (self._stops(note) and not is_about_some_rows) or self._is_answered(note):
+                yield Remark(note, bool(self._decision_field and match_start(_ABOUT_THE_LIST, normalize_phrase(note))))
+
+
+def _is_note(row: SheetRow) -> bool:
+    """Return whether a row is a note or a total.
+
+    A note that names a year or an award was classified as a group row, so group rows that read as sentences count
+    too.
+    """
+    is_sentence = row.text.endswith(".") or bool(match_start(_REMARK, normalize_heading_text(row.text)))
+    return row.reason in {"note", "total"} or (row.reason == "part" and is_sentence)
+
+
+def _is_tick_or_blank(text: str) -> bool:
+    return bool(TICK.fullmatch(text) or NO_TICK.fullmatch(text))
+
+
+def _is_short(text: str) -> bool:
+    return len(text.split()) <= _LONGEST_OUTCOME
