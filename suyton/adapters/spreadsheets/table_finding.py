@@ -22,7 +22,7 @@ from suyton.adapters.spreadsheets.headings import (
     get_name_heading,
     list_column_keys,
 )
-from suyton.adapters.spreadsheets.mapping import TableMapping
+from suyton.adapters.spreadsheets.mapping import IGNORED, TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
     Labels,
     OpenGroups,
@@ -100,8 +100,8 @@ class Table:
         return name in self.columns.values() or any(name in row.inherited for row in self.rows)
 
 
-ColumnGuesser = Callable[[Header, Mapping[int, Sequence[str]], Mapping[int, str]], Mapping[int, str]]
-"""Given a header, samples of the columns and the fields found so far, returns the fields of further columns."""
+ColumnGuesser = Callable[[Header, Mapping[int, Sequence[str]], Mapping[int, str], Mapping[str, str]], Mapping[int, str]]
+"""Corrects the columns' fields, given a header, samples, the fields found so far and the values of the titles."""
 
 
 def find_tables(
@@ -275,17 +275,17 @@ class _TableFinder:
         body = [number for number in numbers if number > header.last_row]
         samples, remembered = self._sample_columns(body), find_remembered_fields(header.texts, self._saved).keys()
         guesses = guess_field_of_each_column(header, samples, self._headings, remembered)
+        rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
         if guess_more_columns:
-            guesses |= {
-                c: name for c, name in guess_more_columns(header, samples, guesses).items() if c not in remembered
-            }
+            more = guess_more_columns(header, samples, guesses, self._read_values_above_first_row(body, guesses))
+            guesses |= {c: name for c, name in more.items() if c not in remembered}
+            guesses = {c: name for c, name in guesses.items() if name != IGNORED}
         used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
         ids = {heading.id for heading in self._headings if heading.words}
         chosen = (
             (column, mapping.get_field(column) or guesses.get(column, "")) for column in sorted({*used, *guesses})
         )
         columns = {column: name for column, name in chosen if name in ids}
-        rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
         rows += self._classify_and_fill_body_rows(body, columns)
         spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
         name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
@@ -307,6 +307,17 @@ class _TableFinder:
             remembered_columns=remembered & guesses.keys(),
             comments=self._page.comments,
         )
+
+    def _read_values_above_first_row(self, body: Sequence[int], columns: Mapping[int, str]) -> dict[str, str]:
+        """Return the values that the titles and the first group rows give to the first row of data."""
+        name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
+        values = dict(self._groups.values)
+        for row in (self._page.rows[number] for number in body):
+            if group := parse_group_title_row(row, self._headings, name_column):
+                values |= group.values
+            elif not is_column_numbering(row):
+                break
+        return values
 
     def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
         """Return the values that a heading such as “Tên tập thể” gives to the names below it."""
