@@ -10,6 +10,7 @@ from itertools import filterfalse, islice
 
 from api.features.history_import.columns import HistoryFormat
 from api.features.history_import.differences import list_differences
+from api.features.history_import.discipline import find_discipline_errors
 from api.features.history_import.labels import FACTS
 from api.features.history_import.people import SAME_PERSON, ask_about_namesakes
 from api.features.history_import.rows import HistoryRowReader
@@ -88,7 +89,8 @@ def check_history_spreadsheet(
     reader = HistoryRowReader(setting, history.units)
     rows = {position: row for position, entry in enumerate(filled.rows) if (row := reader.read_row(entry))}
     begin_step(CheckStep.COMPARING)
-    findings, batches = _plan_import(check, filled, rows, reader.faults, imports)
+    faults = [*islice(find_discipline_errors(filled.tables, check.complete_years), NAMES_SHOWN), *reader.faults]
+    findings, batches = _plan_import(check, filled, rows, faults, imports)
     preview = build_spreadsheet_preview(setting, filled, findings, check.row_filter)
     if check.stored_batches is not None:
         differences = _compare_with_import(check, check.stored_batches, filled, rows)

@@ -7,6 +7,7 @@ from datetime import date
 from functools import cache, partial
 
 from api.features.history_import import labels
+from api.features.history_import.fact_columns import guess_fact_columns
 from api.features.history_import.labels import NAME
 from api.features.history_import.layout import HistoryLayout
 from api.features.history_import.row_facts import split_award_cell
@@ -91,7 +92,7 @@ class HistoryFormat:
             ),
             decision_field=labels.NUMBER,
             doubt_error="cell_fault.not_granted",
-            guess_more_columns=labels.guess_fact_columns,
+            guess_more_columns=guess_fact_columns,
             labels=[
                 Column(
                     SECTION,

@@ -1,20 +1,20 @@
 """Reads what the titles, group rows and headings of a list of earlier awards say about the rows below them."""
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from functools import lru_cache
 
-from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
-from suyton.adapters.spreadsheets.headings import Header, is_row_number_heading, normalize_heading_text
+from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.domain.features.history_import.phrases import (
+    find_stated_year,
     guess_rating,
     read_decision_symbol,
     split_decision,
     split_off_years,
 )
 from suyton.domain.record.earlier_awards import count_awards, find_award_name, find_body, is_body_name
-from suyton.domain.text.phrases import find_all, match_start, trim
+from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase, trim
 from suyton.domain.text.reservations import says_revoked
 
 FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
@@ -25,18 +25,24 @@ AWARDING_BODY = "giver"
 """The body or level that a title or heading names. It decides whose award it is, and is not stored."""
 
 _LEVEL = re.compile(r"(?i)\b(?:c[ấa]p (?!khen|quy[ếe]t|c[ôo]ng|k[ýy])|c[ủu]a )(.+)")
+_GROUNDS = "thành tích|công trạng|nội dung|trích yếu|lý do|căn cứ|tiêu chuẩn|điều kiện|minh chứng"
+_RESULT = (
+    r"(kết quả|kết luận|ý kiến)( (xét|bình|họp|bỏ phiếu|thẩm định|phê|duyệt|công nhận|của|hội đồng|cuối cùng)\b.*)?"
+    r"|hội đồng\b.*"
+)
 
 
 def read_year_label(label: str) -> str:
     """Return the years that a title, a group row or a sheet's name gives to its rows."""
-    years, rest = split_off_years(split_decision(label).before)
+    decision = split_decision(label)
+    years, rest = split_off_years(decision.before)
     words = normalize_heading_text(label)
-    if (
-        not years
-        or match_start("căn cứ|theo|(số liệu )?tính đến|mẫu|ghi chú|lưu ý", words)
-        or find_all("sinh năm|sn", words)
-    ):
+    if match_start("căn cứ|theo|(số liệu )?tính đến|mẫu|ghi chú|lưu ý", words) or find_all("sinh năm|sn", words):
         return ""
+    if not years:
+        # The line that cites an annex's decision must not replace the year of the title above it.
+        is_own = read_decision_label(label) and not match_start("(ban hành )?kèm|theo", normalize_phrase(label))
+        return find_stated_year(label, decision.day) if is_own else ""
     is_title = find_all(
         "danh sách|ds|tổng hợp|khen thưởng|thi đua|xếp loại|sáng kiến|có thành tích", words
     ) or find_award_name(rest)
@@ -123,51 +129,20 @@ def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str,
     return {name: last[0] for name, last in found.items() if last and last[0]}
 
 
-def guess_fact_columns(
-    header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str]
-) -> dict[int, str]:
-    """Guess the field (award, rating, year or decision number) of unmapped columns from their headings and cells."""
-    found = {}
-    for column, cells in samples.items():
-        headings = header.texts.get(column, ())
-        if column in fields or any(map(is_row_number_heading, headings)) or _is_remark_heading(headings):
-            continue
-        named = read_headings(headings, True)
-        if (
-            AWARD in named
-            or _most_cells_match(cells, find_award_name)
-            or (YEAR in named and any(map(find_award_name, cells)))
-        ):
-            found[column] = AWARD
-        elif YEAR in named and _most_cells_match(cells, guess_rating):
-            found[column] = RATING
-        elif _most_cells_match(cells, lambda text: "/" in split_decision(text).number):
-            found[column] = NUMBER
-        elif YEAR in named and _most_cells_match(cells, lambda text: TICK.fullmatch(text) or NO_TICK.fullmatch(text)):
-            found[column] = YEAR
-    # Among columns of years, one may be empty, or have only remarks.
-    known = {**fields, **found}
-    years = [column for column, headings in header.texts.items() if read_headings(headings, True).keys() == {YEAR}]
-    for column in (*years, *reversed(years)):
-        beside = [known[other] for other in (column - 1, column + 1) if other in years and known.get(other) in FACTS]
-        if (
-            beside
-            and column not in known
-            and column not in header.hidden
-            and not trim(split_off_years(header.texts[column][-1])[1])
-        ):
-            known[column] = found[column] = beside[0]
-    if INITIATIVE not in fields.values():  # “Cấp công nhận” then is the award's
-        found |= {column: BODY for column, name in fields.items() if name == "scope"}
-    return found
+@lru_cache(1024)
+def read_rating_heading(headings: tuple[str, ...]) -> str:
+    """Return the rating that a column's headings name, as they write it, or ""."""
+    texts = [trim(re.sub(r"(?i)\(.*|^(x[ếe]p |m[ứu]c |lo[ạa]i )+", "", split_off_years(one)[1])) for one in headings]
+    named = (*texts[-1:], " ".join(texts[-2:]), *texts[-2:-1] * (texts[-1:] == [""]))
+    return next(filter(guess_rating, named), "")
 
 
-def _is_remark_heading(headings: Sequence[str]) -> bool:
-    return any(
-        find_all("ghi chú|đề nghị|đăng ký|tiền thưởng|số tiền|thu hồi|hủy", normalize_heading_text(text))
-        for text in headings
-    )
+def is_grounds_heading(headings: Sequence[str]) -> bool:
+    """Return whether a column says what an award was given for."""
+    return bool(find_all(_GROUNDS, normalize_heading_text(" ".join(headings))))
 
 
-def _most_cells_match(cells: Sequence[str], fits: Callable[[str], object]) -> bool:
-    return 2 * sum(bool(fits(cell)) for cell in cells) > len(cells)
+def is_result_heading(headings: Sequence[str]) -> bool:
+    """Return whether a column holds the outcome of considering the award that its row or title names."""
+    words = normalize_heading_text(" ".join(dict.fromkeys(headings)))
+    return bool(match_whole(_RESULT, words)) and not read_headings(tuple(headings), True).keys() & {YEAR, AWARD}

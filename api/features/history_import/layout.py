@@ -4,6 +4,7 @@ A fact's year, award, decision and body may each stand in its cell, in another c
 table. The nearest place counts.
 """
 
+import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import chain
 
@@ -15,12 +16,15 @@ from api.features.history_import.labels import (
     INITIATIVE,
     NAME,
     YEAR,
+    is_result_heading,
     read_headings,
 )
 from api.features.history_import.row_facts import RowFacts, Slot
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.domain.record.earlier_awards import find_award_name
+from suyton.domain.text.office_phrases import normalize_award_phrase
 from suyton.domain.text.readings import Reading
 from suyton.domain.text.reservations import says_not_granted, says_revoked
 
@@ -42,6 +46,9 @@ class HistoryLayout:
         if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
             self._slots.append(Slot(0, AWARD, {}))
         self._year_above = ""
+        self._results = [
+            c for c, texts in table.header.texts.items() if c not in table.columns and is_result_heading(texts)
+        ]
         for name in DETAILS:
             self._assign_details(name, [column for column in details if details[column] == name])
         for slot in self._slots:
@@ -81,17 +88,47 @@ class HistoryLayout:
         own, others = (self._table.header.texts.get(one, ()) for one in (column, other))
         return len(own) > 1 and len(others) > 1 and own[:-1] == others[:-1]
 
+    def _apply_result(self, row: SheetRow, texts: Mapping[int, str]) -> tuple[list[Slot], Mapping[int, str]]:
+        """Return a row's slots and texts, with the award in a column of results in place of the one considered."""
+        found = [(c, award) for c in self._results if (award := _read_granted_award(texts.get(c, "")))]
+        if not found:
+            return self._slots, texts
+        column, award = found[-1]
+        granted = normalize_award_phrase(award)
+
+        def describe(slot: Slot) -> str:
+            own = texts.get(slot.column, "")
+            return normalize_award_phrase(find_award_name(own) or slot.named.get(AWARD) or row.inherited.get(AWARD, ""))
+
+        slots = [slot for slot in self._slots if slot.kind == AWARD]
+        slots = [slot for slot in slots if slot.column in texts] or slots
+        # “Giấy khen” replaces “Bằng khen”, not the emulation title beside it.
+        old = max(slots, key=lambda one: (granted in describe(one), ("khen" in describe(one)) == ("khen" in granted)))
+        if granted in describe(old) and not old.doubts:
+            return self._slots, texts
+        new = Slot(column, AWARD, {name: text for name, text in old.named.items() if name == YEAR}, old.details)
+        return [new if slot is old else slot for slot in self._slots], {**texts, column: award}
+
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
-        parts = RowFacts(self._table, row, texts, self._read_years).list_parts(self._slots)
+        slots, texts = self._apply_result(row, texts)
+        parts = RowFacts(self._table, row, texts, self._read_years).list_parts(slots)
         if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
-            parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(self._slots)
+            parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(slots)
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
         for part in parts:
+            if part.columns.get(AWARD) in self._results:
+                part.guessed.add(AWARD)
             if is_continued and self._year_above and not part.texts[YEAR]:
                 part.texts[YEAR] = self._year_above
                 part.guessed.add(YEAR)
             self._year_above = part.texts[YEAR]
         return parts
+
+
+def _read_granted_award(result: str) -> str:
+    """Return the award that a result names. After a refusal, only the last clause can name one."""
+    text = re.split(r"[,;\n]", result)[-1] if says_not_granted(result) else result
+    return "" if says_not_granted(text) or says_revoked(text) else find_award_name(text)
 
 
 def _choose_by_position(column: int, rivals: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:

@@ -18,8 +18,10 @@ from api.features.history_import.labels import (
     NUMBER,
     RATING,
     YEAR,
+    is_grounds_heading,
     read_body_remark,
     read_headings,
+    read_rating_heading,
 )
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
@@ -28,7 +30,9 @@ from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
+    find_stated_year,
     guess_rating,
+    is_initiative_name,
     read_decision_symbol,
     says_no_award_or_rating,
     split_decision,
@@ -170,7 +174,7 @@ class RowFacts:
     def _parse_cell_fragment(self, slot: Slot, piece: str) -> RowPart | None:
         """Read the part of a cell that is about one fact; return None for a remark."""
         if slot.kind == INITIATIVE:
-            if says_no_award_or_rating(piece) and len(piece.split()) < 3:
+            if TICK.fullmatch(piece) or not is_initiative_name(piece):
                 self._left_out.append(piece)
                 return None
             return RowPart({INITIATIVE: piece})
@@ -187,6 +191,8 @@ class RowFacts:
             return None
         details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: body}
         texts = {name: text for name, text in details.items() if text}
+        if slot.kind == RATING and TICK.fullmatch(rest):
+            rest = read_rating_heading(self._table.header.texts.get(slot.column, ())) or rest
         if guess_rating(rest) or (slot.kind == RATING and not find_award_name(rest)):
             return RowPart(texts | {RATING: rest or piece})
         return RowPart(
@@ -338,11 +344,27 @@ class RowFacts:
             texts[YEAR] = slot.named[YEAR]
         elif not texts.get(YEAR):
             texts[YEAR] = context.get(YEAR, "") if YEAR not in slot.details else ""
-            if not get_value(self._read_years(texts[YEAR])) and texts.get(DAY):
-                texts[YEAR] = texts[DAY]
-                part.columns |= {YEAR: part.columns[DAY]} if DAY in part.columns else {}
+            if not get_value(self._read_years(texts[YEAR])):
+                self._guess_year(part, context.get(NUMBER, ""))
         part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
         return part
+
+    def _guess_year(self, part: RowPart, decision_label: str) -> None:
+        """Take the year that the row's grounds or its decision's words state, or else the decision's date."""
+        headings, day = self._table.header.texts, part.texts.get(DAY, "")
+        grounds = (
+            text
+            for c, text in self._texts.items()
+            if c == part.columns.get(NUMBER) != part.columns.get(AWARD)
+            or (c not in self._table.columns and is_grounds_heading(headings.get(c, ())))
+        )
+        stated = (find_stated_year(text, day) for text in (*grounds, decision_label) if day or not part.texts[YEAR])
+        if year := next((one for one in stated if get_value(self._read_years(one))), ""):
+            part.texts[YEAR] = year
+            part.guessed.add(YEAR)
+        elif day:
+            part.texts[YEAR] = day
+            part.columns |= {YEAR: part.columns[DAY]} if DAY in part.columns else {}
 
     def _find_body_in_remarks(self) -> str:
         headings = {

@@ -66,6 +66,7 @@ class UnitFinder:
         named = [(self._build_key(name), id_) for id_, names in setting.unit_names.items() for name in names]
         self._ids = dict(reversed(named))
         self._ids_without_accents = {fold_for_search(key): id_ for key, id_ in reversed(named)}
+        self._names = setting.unit_names
         self.read_unit = cache(self._read_unit)
         self.split_workplace = cache(self._split_workplace)
         self.split_post = cache(self._split_post)
@@ -101,12 +102,20 @@ class UnitFinder:
                 )
         return text, ""
 
+    def _is_part_of_name(self, text: str) -> bool:
+        """Return whether a text is a short name such as “Thanh tra” or “Tài chính”, which is also a line of work."""
+        words = fold_for_search(normalize_phrase(text))
+        names = (fold_for_search(normalize_phrase(name)) for name in self._names.get(self.find_unit(text), ()))
+        return len(words.split()) < 3 and any(words != name and f" {words} " in f" {name} " for name in names)
+
     def _split_post(self, text: str) -> tuple[str, str]:
         """Split “Giáo viên Trường A, Sở B” into the post and the place of work. Either may be empty."""
         for word in list(re.finditer(r"\w+", text))[:30]:
             before, rest = text[: word.start()], text[word.start() :]
             if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", before) and not self.find_unit(rest):
                 continue  # “Chánh Văn phòng” is one post
+            if self._is_part_of_name(rest) and not re.search(r"(?:[,;(–-]|\b(?:tại|thuộc)) ?$", before):
+                continue
             if (
                 word[0][0].isupper()
                 and is_unit_name(rest)

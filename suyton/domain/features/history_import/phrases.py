@@ -29,6 +29,8 @@ _PERIOD = re.compile(r"(\d{4}|\d\d)(?:[.,]0+\b)?(?: ?(?:[-/_]|den\b) ?(\d{4}|\d\
 _YEAR_WORDS = re.compile(r"\b(nam( hoc)?|nh|giai doan|gd|tu|cac|trong)(?![a-z])[ :.]*|[()]")
 _MONTHS_OF_LATE_DECISIONS = 3
 """A decision of the first months is often for the year before."""
+_YEARS_UNTIL_DECISION = 2
+"""A year that is longer before a decision is that of a law or of an event, not that of the achievement."""
 _LONGEST_PERIOD = 30
 ONE_DECISION = " (1 QĐ)"
 """Is appended to a long period for which its row has one decision, and so probably one award."""
@@ -187,6 +189,14 @@ def split_into_decisions(text: str) -> list[str]:
     return [re.sub(r"[\s,;]+(và )?$", "", text[start:end]) for start, end in pairwise(starts)]
 
 
+def find_stated_year(text: str, decided_on: str) -> str:
+    """Return the last year that a text names outside its dates, or "" if a decision of that day is hardly for it."""
+    rest = re.sub(r"(?i)ng[àa]y\b.{0,20}?n[ăa]m \d{4}", " ", _DAY.sub(" ", _NUMBER.sub(" ", text)))
+    years = re.sub(r"(\d\d)\d\d[-–/](\d\d)\b", r"\1\2", split_off_years(rest)[0])
+    year, decided = max(re.findall(r"\d{4}", years), default=""), re.search(r"\b\d{4}\b", decided_on)
+    return "" if year and decided and not 0 <= int(decided[0]) - int(year) <= _YEARS_UNTIL_DECISION else year
+
+
 def read_decision_symbol(number: str) -> str:
     """Return the part of a decision's number that names who issued it: `BYT` of “512/QĐ-BYT”."""
     found = re.search(r"(?i)q[đd][ .–/-]*(?:kt[-–/])?([^\W\d].*)", number)
@@ -204,6 +214,13 @@ _RATINGS = {
 _SCOPES = {"national": "toàn quốc|quốc gia|nhà nước", "provincial": "tỉnh|thành phố", "grassroots": "cơ sở|huyện"}
 _KINDS = {CommendationKind.SUDDEN.value: "đột xuất", CommendationKind.MOVEMENT.value: "chuyên đề|phong trào"}
 _DISCIPLINE = r"(bị |hình thức |xử lý )*(kỷ luật|khiển trách|cảnh cáo|hạ bậc lương|giáng chức|cách chức|buộc thôi việc)"
+_DISCIPLINED = rf"(((?!không |chưa |ko )\w+ )*(?=bị ))?(đang |đã )?{_DISCIPLINE}(?! (tốt|nghiêm|tích cực))"
+_INITIATIVE = "sáng kiến|skkn|sk|đề tài|giải pháp"
+_NO_INITIATIVE_NAME = (
+    rf"(({_INITIATIVE}|kinh nghiệm|không|chưa|có|đã|được|đạt|công nhận|miễn|yêu cầu|áp dụng|nào|n a|x|\d+"
+    r"|cấp|cơ sở|trường|huyện|ngành|tỉnh|năm|học|và)\b ?)*"
+    rf"|(không|chưa|ko|k) (\w+ ){{0,3}}({_INITIATIVE})\b.*"
+)
 _NO_FACT = (
     r"(không|chưa|ko|k)( (có|đạt|xét|được|đủ|bình|đề nghị|đăng ký|xếp|đánh giá|tham gia|khen|công nhận|vào|về|tuyển)\b.*)?"
     r"|(đã |đang |mới )?(nghỉ|thai sản|đi học|chuyển (công tác|đi|đến|về)|tuyển( dụng)?$|tập sự|thôi việc)\b.*"
@@ -235,6 +252,18 @@ def guess_commendation_kind(text: str) -> str:
 
 def names_disciplinary_measure(text: str) -> bool:
     return bool(match_start(_DISCIPLINE, normalize_phrase(text)))
+
+
+@lru_cache(CACHED_TEXTS)
+def says_disciplined(text: str) -> bool:
+    """Return whether a cell names a disciplinary measure, or says that somebody was disciplined."""
+    return any(match_start(_DISCIPLINED, normalize_phrase(clause)) for clause in re.split(r"[,;(\n]", text))
+
+
+def is_initiative_name(text: str) -> bool:
+    """Return False for a cell that only ticks, counts or denies initiatives."""
+    is_remark = says_no_award_or_rating(text) and len(text.split()) < 3
+    return not (is_remark or match_whole(_NO_INITIATIVE_NAME, normalize_phrase(text)))
 
 
 @lru_cache(CACHED_TEXTS)

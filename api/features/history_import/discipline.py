@@ -1,0 +1,43 @@
+"""Finds signs of discipline in a list. An import stores none, so it must not close their years as free of it."""
+
+import re
+from collections.abc import Collection, Iterable, Iterator
+
+from api.features.history_import.labels import AWARD, NAME, RATING, YEAR
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK
+from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.adapters.spreadsheets.workbook import format_cell_reference
+from suyton.domain.features.history_import.phrases import names_disciplinary_measure, says_disciplined
+from suyton.domain.text.phrases import find_all, match_start, normalize_phrase
+
+
+def find_discipline_errors(tables: Iterable[Table], complete_years: Collection[int]) -> Iterator[CellError]:
+    """Yield an error for each cell that shows discipline in a year to be closed, also in skipped rows and tables."""
+    for table in (one for one in tables if complete_years and NAME in one.columns.values()):
+        headed = {c for c, texts in table.header.texts.items() if any(map(_is_discipline_heading, texts))}
+        for row in (one for one in table.rows if one.reason not in {*HEADING_REASONS, "note"}):
+            for column, cell in row.cells.items():
+                text = cell.text.strip()
+                if column in headed:
+                    is_sign = not (NO_TICK.fullmatch(text) or match_start("không|chưa|ko|k", normalize_phrase(text)))
+                else:
+                    is_sign = table.columns.get(column) in {None, AWARD, RATING} and says_disciplined(text)
+                if is_sign and _may_be_in_years(table, row, column, complete_years):
+                    place = format_cell_reference(table.sheet, column, row.number)
+                    yield CellError("", "cell_fault.discipline_in_closed_year", {"cell": place, "given": text})
+
+
+def _is_discipline_heading(text: str) -> bool:
+    words = normalize_phrase(text)
+    is_named = names_disciplinary_measure(text) or find_all("^vi phạm|(tình trạng|tình hình|mức|năm) kỷ luật", words)
+    return bool(is_named) and not find_all("khen", words)
+
+
+def _may_be_in_years(table: Table, row: SheetRow, column: int, years: Collection[int]) -> bool:
+    """Compare the years with the nearest ones that are written for a cell. If there are none, any year may be meant."""
+    own = " ".join(cell.text for c, cell in row.cells.items() if table.columns.get(c) == YEAR)
+    texts = row.cells[column].text, " ".join(table.header.texts.get(column, ())), own, row.inherited.get(YEAR, "")
+    named = next(filter(None, (re.findall(r"\b(?:19|20)\d\d\b", text) for text in texts)), None)
+    return not named or any(min(named) <= str(year) <= max(named) for year in years)

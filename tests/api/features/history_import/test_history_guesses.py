@@ -1,0 +1,198 @@
+"""Which column, year and unit the reader chooses when a list of earlier awards offers several."""
+
+from dataclasses import replace
+
+import pytest
+
+from api.features.history_import.check import HistoryCheck, check_history_spreadsheet
+from api.features.list_import.list_preview import RowFilter
+from suyton.adapters.spreadsheets.mapping import SavedMapping, SpreadsheetMapping, TableMapping
+from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compressed_json
+from tests.api.features.history_import.history_lists import (
+    SETTING,
+    build_csv,
+    check_list,
+    list_awards,
+    list_changes,
+    list_guesses,
+    list_open_questions,
+    list_records,
+)
+
+TITLE = "DANH SÁCH CÁ NHÂN ĐƯỢC TẶNG BẰNG KHEN CỦA UBND TỈNH NĂM 2022"
+DECISION = "(Kèm theo Quyết định số 31/QĐ-UBND ngày 20/04/2023)"
+DECIDED = "31/QĐ-UBND 2023-04-20"
+
+
+def build_table(headings, cells, *titles):
+    return "\n".join((*titles, f"STT|Họ và tên|{headings}", f"1|Lê Văn An|{cells}"))
+
+
+def check_with(database, text, setting=SETTING, complete_years=range(0)):
+    check = HistoryCheck(setting, SpreadsheetMapping(), {}, complete_years, RowFilter())
+    worksheets = read_worksheets_to_compressed_json(build_csv(text), True)
+    return check_history_spreadsheet(check, worksheets, database.history_imports, lambda _: None)
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells"),
+    [
+        ("Thành tích", "Chiến sĩ thi đua cơ sở năm 2021, 2022"),
+        ("Thành tích khen thưởng", "Bằng khen của UBND tỉnh năm 2019"),
+        ("Danh hiệu thi đua năm 2021|Danh hiệu thi đua năm 2022", "CSTĐCS|CSTĐCS"),
+        ("Danh hiệu thi đua|Số quyết định", "CSTĐCS|7/QĐ-SYT"),
+        ("Kết quả thi đua", "LĐTT"),
+        ("CSTĐCS", "2021, 2022"),
+        ("Nội dung khen thưởng", "Có thành tích trong công tác bầu cử"),
+        ("Nội dung khen thưởng năm 2022", "Có thành tích trong công tác bầu cử"),
+        ("Thành tích đã đạt\n||Năm|Danh hiệu|Số QĐ", "2021|CSTĐCS|7/QĐ-SYT"),
+        ("Số công văn", "12/SYT-VP"),
+    ],
+)
+def test_grounds_replace_neither_the_award_nor_the_decision_of_the_title(sqlite_database, headings, cells):
+    checked = check_list(sqlite_database, build_table(headings, cells, TITLE, DECISION))
+    assert list_awards(checked) == [f"An BK 2022 {DECIDED}"]
+    assert cells.split("|")[0][:15] in checked.preview.warnings[0]
+    assert checked.corrections == SavedMapping()
+
+
+def test_grounds_do_not_replace_the_award_of_a_group_row(sqlite_database):
+    text = "STT|Họ và tên|Tóm tắt thành tích\nI|Giấy khen năm 2022\n1|Lê Văn An|LĐTT năm 2021"
+    assert list_awards(check_list(sqlite_database, text)) == ["An GK 2022"]
+
+
+def test_the_user_can_have_a_column_of_grounds_read(sqlite_database):
+    text = build_table("Thành tích", "LĐTT năm 2021", TITLE)
+    assert list_awards(check_list(sqlite_database, text)) == ["An BK 2022"]
+    chosen = (TableMapping(columns={"C": "award"}),)
+    assert list_awards(check_list(sqlite_database, text, tables=chosen)) == ["An LĐTT 2021"]
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells", "title", "awards"),
+    [
+        ("Thành tích", "LĐTT", "Năm 2022", ["LĐTT 2022"]),
+        ("Nội dung khen thưởng", "Giấy khen", "Năm 2022", ["GK 2022"]),
+        ("Danh hiệu thi đua|Loại khen thưởng", "LĐTT|Giấy khen", "Năm 2022", ["LĐTT 2022", "GK 2022"]),
+        ("Kết quả thi đua|Hình thức khen thưởng", "LĐTT|Giấy khen", "Năm 2022", ["LĐTT 2022", "GK 2022"]),
+        ("Kết quả", "LĐTT", "Năm 2022", ["LĐTT 2022"]),
+        ("Danh hiệu năm trước", "LĐTT năm 2021", "Năm 2022", ["LĐTT 2021"]),
+        ("Danh hiệu thi đua|Hình thức khen thưởng", "LĐTT|Bằng khen", TITLE, ["LĐTT 2022", "BK 2022"]),
+        ("2021|2022", "LĐTT|CSTĐCS", "Tổng hợp Chiến sĩ thi đua cơ sở", ["LĐTT 2021", "CSTĐCS 2022"]),
+        ("Danh hiệu", "CSTĐCS", f"Danh sách Chiến sĩ thi đua năm 2022 {DECISION}", [f"CSTĐCS 2022 {DECIDED}"]),
+        ("Danh hiệu", "LĐTT", f"Tặng Bằng khen và danh hiệu năm 2022 {DECISION}", [f"LĐTT 2022 {DECIDED}"]),
+        ("Danh hiệu", "LĐTT", f"Danh sách CSTĐCS, LĐTT năm 2022 {DECISION}", [f"LĐTT 2022 {DECIDED}"]),
+    ],
+)
+def test_columns_that_hold_the_lists_own_awards_are_read(sqlite_database, headings, cells, title, awards):
+    checked = check_list(sqlite_database, build_table(headings, cells, title))
+    assert list_awards(checked) == [f"An {one}" for one in awards]
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells"),
+    [
+        ("Số tờ trình", "45/TTr-SYT"),
+        ("Số công văn", "45/SYT-VP"),
+        ("Văn bản của đơn vị", "45/BC-SYT"),
+        ("Nội dung khen thưởng", "Có thành tích trong công tác bầu cử"),
+        ("Thành tích", "CSTĐCS năm 2020, 2021"),
+        ("Loại khen thưởng", "Thường xuyên"),
+        ("Người ký", "Lý Thái Sơn"),
+        ("Danh hiệu năm liền kề trước", "CSTĐCS"),
+        ("Danh hiệu năm trước|Số QĐ", "CSTĐCS|7/QĐ-SYT"),
+        ("Xếp loại năm trước", "HTXSNV"),
+        ("Xếp loại đảng viên", "HTXSNV"),
+    ],
+)
+def test_a_further_column_does_not_take_a_field_from_a_better_one(sqlite_database, headings, cells):
+    text = build_table(
+        f"{headings}|Hình thức khen thưởng|Số quyết định|Cơ quan ban hành|Xếp loại",
+        f"{cells}|Bằng khen|31/QĐ-UBND|UBND tỉnh|HTTNV",
+        "Năm 2022",
+    )
+    checked = check_list(sqlite_database, text)
+    assert (list_awards(checked), list_guesses(checked)) == (["An BK 2022 31/QĐ-UBND"], [])
+    assert [one.level for one in list_changes(checked)[0].ratings] == ["good"]
+
+
+@pytest.mark.parametrize(
+    ("post", "unit"),
+    [
+        ("Chánh Thanh tra", "y-te"),
+        ("Chuyên viên thanh tra", "y-te"),
+        ("Trưởng phòng Tài chính", "y-te"),
+        ("Chánh Thanh tra tỉnh", "tt"),
+        ("Chuyên viên Sở TC", "tai-chinh"),
+    ],
+)
+def test_a_short_name_inside_a_post_is_no_unit(sqlite_database, post, unit):
+    names = {"tt": ["Thanh tra tỉnh", "Thanh tra"], "tai-chinh": ["Sở Tài chính", "Tài chính", "Sở TC"]}
+    setting = replace(SETTING, unit_names={**SETTING.unit_names, **names})
+    checked = check_with(sqlite_database, build_table("Chức vụ", post, "SỞ Y TẾ", TITLE), setting)
+    assert list_records(checked) == [f"Lê Văn An|||{unit}"]
+
+
+@pytest.mark.parametrize(
+    ("title", "grounds", "year"),
+    [
+        ("Quyết định số 31/QĐ-UBND ngày 20/4/2023 về việc khen thưởng thành tích công tác năm 2022", "", 2022),
+        ("(Kèm theo Quyết định số 31/QĐ-UBND ngày 20/4/2023 về khen thưởng năm học 2021-2022)", "", 2022),
+        (DECISION, "Dẫn đầu phong trào thi đua năm 2022", 2022),
+        (DECISION, "Có thành tích từ năm 2017 đến năm 2021", 2021),
+        (DECISION, "Thực hiện tốt Luật Đất đai năm 2013", 2023),
+        (DECISION, "Xây dựng nông thôn mới giai đoạn 2021-2025", 2023),
+    ],
+)
+def test_a_stated_year_beats_the_date_of_the_decision(sqlite_database, title, grounds, year):
+    checked = check_list(sqlite_database, build_table("Danh hiệu|Thành tích", f"Giấy khen|{grounds}", title))
+    assert list_awards(checked) == [f"An GK {year} {DECIDED}"]
+
+
+@pytest.mark.parametrize(
+    "headings",
+    [
+        "Hoàn thành xuất sắc nhiệm vụ|Hoàn thành tốt nhiệm vụ|Không hoàn thành nhiệm vụ",
+        "Mức xếp loại\n||Xuất sắc|Tốt|Không hoàn thành",
+        "HTXSNV năm 2022|HTTNV năm 2022|KHTNV năm 2022",
+        "Xếp loại xuất sắc|Xếp loại tốt|Xếp loại không hoàn thành",
+    ],
+)
+def test_a_tick_under_a_rating_means_that_rating(sqlite_database, headings):
+    text = build_table(headings, "X", "Năm 2022") + "\n2|Lê Văn Ba|-|✓\n3|Lê Văn Tư|||x"
+    changes = list_changes(check_list(sqlite_database, text, {"rating": {"X": "good"}}))
+    assert [one.level for change in changes for one in change.ratings] == ["excellent", "good", "not_completed"]
+
+
+@pytest.mark.parametrize("cell", ["x", "Có", "02", "01 sáng kiến cấp cơ sở", "Không có sáng kiến", "Không yêu cầu"])
+def test_a_tick_a_count_or_a_denial_is_not_the_name_of_an_initiative(sqlite_database, cell):
+    text = build_table("Danh hiệu|Sáng kiến|Phạm vi", f"LĐTT|{cell}", "Năm 2022")
+    checked = check_list(sqlite_database, f"{text}\n2|Lê Văn Ba||Không gian đọc xanh|Cơ sở")
+    assert [one.name for change in list_changes(checked) for one in change.initiatives] == ["Không gian đọc xanh"]
+    assert checked.preview.tables[0].rows[2].left_out == [cell]
+
+
+@pytest.mark.parametrize(
+    ("heading", "cell"), [("Kỷ luật", "Khiển trách"), ("Bị kỷ luật", "x"), ("Ghi chú", "Đã bị cảnh cáo tháng 5")]
+)
+def test_a_year_with_a_sign_of_discipline_cannot_be_closed(sqlite_database, heading, cell):
+    text = build_table(f"Năm|Khen thưởng|{heading}", "2020|LĐTT|Không có ai bị kỷ luật") + f"\n2|Lê Văn An|2021||{cell}"
+    [error] = check_with(sqlite_database, text, complete_years=range(2020, 2022)).preview.errors
+    assert "E3" in error
+    assert cell in error
+    [change] = list_changes(check_with(sqlite_database, text, complete_years=range(2020, 2021)))
+    assert change.closed_years == (2020,)
+
+
+@pytest.mark.parametrize("result", ["Chiến sĩ thi đua cơ sở", "Hạ xuống Chiến sĩ thi đua cơ sở"])
+@pytest.mark.parametrize("is_in_title", [False, True])
+def test_the_award_in_a_column_of_results_is_guessed_to_be_the_rows(sqlite_database, result, is_in_title):
+    proposed = "Chiến sĩ thi đua cấp tỉnh"
+    title, heading, cell = (proposed, "Đơn vị", "Sở Y tế") if is_in_title else ("khen thưởng", "Danh hiệu", proposed)
+    text = build_table(f"{heading}|Kết quả", f"{cell}|{result}", f"Danh sách {title} năm 2022")
+    text += f"\n2|Lê Văn Ba|{cell}|Đạt\n3|Lê Văn Tư|{cell}|Không đạt\n4|Lê Văn Sáu|{cell}|{proposed}"
+    text += f"\n5|Lê Văn Bảy|{cell}|{proposed}"
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "Không đạt")]
+    checked = check_list(sqlite_database, text, {"remark": {"Không đạt": "-"}})
+    assert list_awards(checked) == ["An CSTĐCS 2022", "Ba CSTĐT 2022", "Sáu CSTĐT 2022", "Bảy CSTĐT 2022"]
+    assert [text for field, text in list_guesses(checked) if field == "award"] == ["Chiến sĩ thi đua cơ sở"]
