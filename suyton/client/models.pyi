@@ -179,7 +179,7 @@ class LinkShown(TypedDict): address: str; works_until: str
 class LinkedAct(TypedDict): sequence: int; tag: str; at: str; by: str
 class ListMappingBody(TypedDict): tables: NotRequired[Many[TableMappingBody]]; answers: NotRequired[Mapping[str, Mapping[str, str]]]; fix_capitals: NotRequired[bool]
 class ListOption(TypedDict): value: str; label: str
-class ListPreview(TypedDict): tables: list[TablePreview]; fields: list[FieldOption]; questions: list[QuestionPreview]; has_capitals: bool; errors: list[str]; warnings: list[str]; missing_papers: list[str]; changes: list[PlannedChange]; confirms: list[str]; is_ready: bool; recipients: dict[str, int]; row_counts: dict[str, int]; pages: int; list_errors: list[str]; differences: list[PlannedChange] | None
+class ListPreview(TypedDict): tables: list[TablePreview]; fields: list[FieldOption]; questions: list[QuestionPreview]; has_capitals: bool; errors: list[str]; warnings: list[str]; missing_papers: list[str]; changes: list[PlannedChange]; confirms: list[str]; is_ready: bool; recipients: dict[str, int]; row_counts: dict[str, int]; pages: int; list_errors: list[str]; differences: list[PlannedChange] | None; titles: list[TitlePreview]; title_fields: list[TitleField]
 class LyingCase(TypedDict): id: str; title: str; award_id: str; kind: CommendationKind; stage: NominationStage; stage_since: str
 class Me(TypedDict): account: Account; appointments: list[Appointment]
 Measure: TypeAlias = Literal['rating', 'honour', 'rating_or_honour', 'initiative', 'share', 'member_honour', 'no_discipline', 'attested', 'leads_bloc', 'movement_years', 'never_held', 'not_posthumous', 'never_disciplined', 'foreigner']
@@ -329,6 +329,8 @@ class TaskShown(TypedDict): subject: str; act: str; role: Role; scope_id: str; s
 class TieBreak(TypedDict): account_id: str; name: str; post: str; reason: str; at: str
 TieRule: TypeAlias = Literal['ranking', 'casting', 'nobody']
 class Timeliness(TypedDict): year: int; kinds: list[KindTime]; longest: list[LyingCase]
+class TitleField(TypedDict): value: str; label: str; suggestions: list[str]
+class TitlePreview(TypedDict): text: str; rows: int; values: dict[str, str]; answers: dict[str, str]
 class TokenInfo(TypedDict): id: str; name: str; created_at: str; expires_at: str | None; used_at: str | None; reads_only: bool; only: str
 class TokenIssued(TypedDict): token: str; id: str; name: str; created_at: str; expires_at: str | None; reads_only: bool; only: str
 class TroubleShown(TypedDict): code: str; said: str

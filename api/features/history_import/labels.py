@@ -85,7 +85,7 @@ def read_body_label(label: str) -> str:
     if annex and not split_decision(label).number:  # the number is left blank
         return find_body(annex[1])
     text = trim(split_off_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
-    if find_award_name(text) or match_start("căn cứ|kèm theo|ghi chú", normalize_heading_text(text)):
+    if find_award_name(text) or match_start("căn cứ|kèm theo|ghi chú|(xét|theo) đề nghị", normalize_heading_text(text)):
         return ""
     if match_start(
         "bộ(?! phận)|thủ tướng|chính phủ|chủ tịch|ủy ban nhân dân|ubnd|tổng liên đoàn|trung ương",
@@ -101,6 +101,8 @@ def read_body_label(label: str) -> str:
 
 def read_body_remark(remark: str) -> str:
     """Return the body that a remark names, in words or by a decision's number."""
+    if find_all("đề nghị", normalize_heading_text(remark)):  # that body only proposed it
+        return ""
     decision = split_decision(remark)
     named = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
     if named and (is_body_name(named[0]) or (named[1] and named[1][0].isupper())):

@@ -156,7 +156,7 @@ class RemarkFinder:
         notes = (row.text for row in below if _is_note(row) and not is_title(row.text))
         for note in (*notes, *self._comments.get(0, ())):
             is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
-            if (self._stops(note) and not is_about_some_rows) or self._is_answered(note):
+            if (self._stops(note) or self._is_answered(note)) and not is_about_some_rows:
                 yield Remark(note, bool(self._decision_field and match_start(_ABOUT_THE_LIST, normalize_phrase(note))))
 
 

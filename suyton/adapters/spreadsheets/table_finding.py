@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from itertools import count, groupby, islice, pairwise
 
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE, FileUnusable, Row, WorksheetPage
-from suyton.adapters.spreadsheets.column_guesses import guess_field_of_each_column
+from suyton.adapters.spreadsheets.column_guesses import PAST, guess_field_of_each_column
 from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
@@ -21,6 +21,7 @@ from suyton.adapters.spreadsheets.headings import (
     find_side_by_side_starts,
     get_name_heading,
     list_column_keys,
+    normalize_heading_text,
 )
 from suyton.adapters.spreadsheets.mapping import IGNORED, TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
@@ -32,7 +33,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
-from suyton.domain.text.phrases import match_whole, normalize_phrase, trim_name
+from suyton.domain.text.phrases import find_all, match_whole, normalize_phrase, trim_name
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
@@ -286,7 +287,7 @@ class _TableFinder:
             (column, mapping.get_field(column) or guesses.get(column, "")) for column in sorted({*used, *guesses})
         )
         columns = {column: name for column, name in chosen if name in ids}
-        rows += self._classify_and_fill_body_rows(body, columns)
+        rows += self._classify_and_fill_body_rows(body, header, columns)
         spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
         name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
         for column in (c for c in columns if c < name_column and columns[c] in spanning):
@@ -360,7 +361,11 @@ class _TableFinder:
             self._groups.add_title(values, texts, begins_table=bool(group and group.is_title))
         return SheetRow(number, row, "title", self._groups.values)
 
-    def _classify_and_fill_body_rows(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
+    def _classify_and_fill_body_rows(
+        self, numbers: Sequence[int], header: Header, columns: Mapping[int, str]
+    ) -> Iterator[SheetRow]:
+        past = (c for c, texts in header.texts.items() if find_all(PAST, normalize_heading_text(" ".join(texts))))
+        without_remarks = {*columns, *past, *self._page.hidden_columns}
         classifier = RowClassifier(self._page, self._headings, columns)
         spread = self._list_merged_values(columns)
         above: Row = {}
@@ -378,7 +383,7 @@ class _TableFinder:
             elif not (reason := classifier.classify(number, cells)):
                 cells = _fill_dittos_from_above(cells | spread.get(number, {}), above)
                 above |= cells
-                reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns)
+                reason = self._detect_hidden_or_struck_row(number, classifier.name_column, without_remarks)
             elif reason == "note":
                 self._groups.add_note([cell.text for cell in own.values()], follows_note=follows_note)
             follows_note = reason == "note"
@@ -397,12 +402,11 @@ class _TableFinder:
                 rows.setdefault(number, {}).update(dict.fromkeys(covered, self._page.rows[top][left]))
         return rows
 
-    def _detect_hidden_or_struck_row(self, number: int, name_column: int, columns: Mapping[int, str]) -> str:
+    def _detect_hidden_or_struck_row(self, number: int, name_column: int, without_remarks: Collection[int]) -> str:
         """Return `hidden`, `withdrawn` or `struck` if the author has taken a row off the list, else ""."""
         if number in self._page.hidden_rows:
             return "hidden"
-        shown = (one for one in self._page.rows[number].items() if one[0] not in self._page.hidden_columns)
-        remarks = (cell.text for column, cell in shown if column not in columns)
+        remarks = (cell.text for column, cell in self._page.rows[number].items() if column not in without_remarks)
         if any(match_whole(_WITHDRAWN, normalize_phrase(remark)) for remark in remarks):
             return "withdrawn"
         name = self._filled[number].get(name_column)

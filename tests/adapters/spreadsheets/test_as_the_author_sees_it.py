@@ -40,7 +40,6 @@ def list_date_questions(filled):
     [
         ([date(1985, 3, 4), date(1990, 1, 2), "25/11/1979"], "mm/dd/yyyy"),
         ([date(1985, 3, 4), date(1990, 1, 2), "25/11/1979"], EXCELS_DEFAULT),
-        ([date(1985, 3, 4), date(1990, 1, 2)], "m/d/yy"),
         (["03/04/1985", "01/02/1990", "25/11/1979", "11/25/1979"], "@"),
     ],
 )
@@ -52,6 +51,15 @@ def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, numbe
     day_first, month_first = (read("proposals", book, day_order={asked: one}) for one in ("day_first", "month_first"))
     assert pick(day_first, "birth")[:2] == ["03/04/1985", "01/02/1990"]
     assert pick(month_first, "birth")[:2] == ["04/03/1985", "02/01/1990"]
+
+
+@pytest.mark.parametrize("number_format", ["mm/dd/yyyy", "m/d/yy"])
+def test_real_dates_that_are_shown_with_the_month_first_are_guessed_to_be_as_they_are_stored(number_format):
+    book, asked = build_births([date(1985, 3, 4), date(1990, 1, 2)], number_format), "Ngày sinh: 03/04/1985"
+    filled = read("proposals", book)
+    assert [(one.text, one.guess) for one in filled.questions if one.field == "day_order"] == [(asked, "month_first")]
+    assert pick(filled, "birth") == ["04/03/1985", "02/01/1990"]
+    assert pick(read("proposals", book, day_order={asked: "day_first"}), "birth") == ["03/04/1985", "01/02/1990"]
 
 
 def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():

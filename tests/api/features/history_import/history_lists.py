@@ -63,13 +63,13 @@ def build_csv(text):
     return out.getvalue().encode()
 
 
-def check_list(database, content, answers=None, tables=(), wanted=None):
+def check_list(database, content, answers=None, tables=(), wanted=None, setting=SETTING):
     """Check a text for `build_book`, a workbook or a file."""
     content = build_book(content) if isinstance(content, str) else content
     worksheets = read_worksheets_to_compressed_json(
         content if isinstance(content, bytes) else save_workbook(content), True
     )
-    check = HistoryCheck(SETTING, SpreadsheetMapping(tables, answers or {}), {}, range(0), wanted or RowFilter())
+    check = HistoryCheck(setting, SpreadsheetMapping(tables, answers or {}), {}, range(0), wanted or RowFilter())
     return check_history_spreadsheet(check, worksheets, database.history_imports, lambda _: None)
 
 

@@ -230,7 +230,8 @@ def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number
 )
 def test_the_award_of_a_body_that_is_plainly_not_the_province_is_guessed_to_keep_its_name(sqlite_database, text, name):
     checked = check_list(sqlite_database, text)
-    assert (list_changes(checked)[0].honours[0].award_id, list_guesses(checked)) == (name, [("award", name)])
+    guesses = [one for one in list_guesses(checked) if one[0] != "remark"]
+    assert (list_changes(checked)[0].honours[0].award_id, guesses) == (name, [("award", name)])
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,4 @@
-"""Only what was granted becomes an earlier award. Any word that is not understood as a grant is a question."""
-
-from random import Random
+"""Words that plainly refuse or only propose an award stop its import. Every other title and remark is shown."""
 
 import docx
 import pytest
@@ -8,11 +6,11 @@ from openpyxl.comments import Comment
 
 from suyton.adapters.spreadsheets.mapping import TableMapping
 from tests.adapters.spreadsheets.edited_files import save_document
-from tests.adapters.spreadsheets.file_builders import build_workbook
 from tests.api.features.history_import.history_lists import (
     build_book,
     check_list,
     list_awards,
+    list_changes,
     list_guesses,
     list_open_questions,
     list_records,
@@ -45,12 +43,11 @@ def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_data
     "title",
     [
         "DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG",
-        "Danh sách cá nhân có thành tích trong phòng chống lụt bão đủ tiêu chuẩn khen thưởng",
+        "Danh sách cá nhân có thành tích trong phòng chống lụt bão không được khen thưởng",
         "(Kèm theo Tờ trình số 45/TTr-SYT ngày 10/12/2021)",
         "DỰ THẢO",
-        "KẾ HOẠCH KHEN THƯỞNG NĂM 2021",
-        "Danh sách Sở Y tế chuyển sang Sở Nội vụ",
-        "Ket qua binh xet thi dua",
+        "DANH SÁCH THU HỒI BẰNG KHEN",
+        "Danh sach dang ky thi dua",
     ],
 )
 def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
@@ -81,14 +78,25 @@ def test_a_letterhead_and_the_title_of_a_grant_need_no_answer(sqlite_database, t
 @pytest.mark.parametrize(
     "cell",
     [
-        *("Đề nghị tặng Bằng khen", "LĐTT (đang trình)", "LĐTT (mục tiêu)", "Giấy khen (để sang năm sau)"),
-        *("Bằng khen UBND tỉnh đã gửi đi", "UBND tỉnh định công nhận LĐTT", "LĐTT – chỉ tiêu"),
+        *("Đề nghị tặng Bằng khen", "LĐTT (đang trình)", "Giấy khen (để sang năm sau)"),
         "Huân chương Lao động hạng Ba (chờ Trung ương)",
     ],
 )
-def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
+def test_an_award_that_is_plainly_not_granted_is_asked_about(sqlite_database, cell):
     checked = check_list(sqlite_database, f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}")
     assert list_open_questions(checked) == [("award", cell)]
+
+
+@pytest.mark.parametrize(
+    "cell",
+    ["LĐTT (mục tiêu)", "Bằng khen UBND tỉnh đã gửi đi", "Giấy khen (chỉ tiêu)"],
+)
+def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_database, cell):
+    text = f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}\nLê Văn Ba|2021|LĐTT"
+    preview = check_list(sqlite_database, text).preview
+    shown = [*(one.text for one in preview.questions), *preview.warnings]
+    assert (preview.is_ready, any(cell.split()[-2].strip("(") in one for one in shown)) == (True, True)
+    assert list_awards(check_list(sqlite_database, text, {"award": {cell: "-"}})) == ["Ba LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -101,10 +109,8 @@ def test_an_award_with_other_words_is_asked_about(sqlite_database, cell):
         ("Danh hiệu|Số QĐ", "LĐTT|Chờ ký", ("remark", "Chờ ký")),
         ("Danh hiệu|Số QĐ", "LĐTT|45/TTr-SYT", ("remark", "45/TTr-SYT")),
         ("Danh hiệu|Ghi chú", "LĐTT|Dự kiến", ("remark", "Dự kiến")),
-        ("Danh hiệu|Ghi chú", "LĐTT|Hồ sơ nằm ở Sở", ("remark", "Hồ sơ nằm ở Sở")),
-        ("Danh hiệu|Ghi chú", "LĐTT|Vượt tỷ lệ", ("remark", "Vượt tỷ lệ")),
-        ("Danh hiệu|Lý do", "LĐTT|Thiếu sáng kiến", ("remark", "Thiếu sáng kiến")),
-        ("Danh hiệu|Vòng hai", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
+        ("Danh hiệu|Số QĐ|Ghi chú", "LĐTT|1/QĐ-SYT|Đơn vị xin rút", ("remark", "Đơn vị xin rút")),
+        ("Danh hiệu|Lý do", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
         ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
         ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),
         ("Danh hiệu|Tỉnh duyệt", "LĐTT|Không", ("remark", "Tỉnh duyệt: Không")),
@@ -115,15 +121,61 @@ def test_any_cell_of_a_row_can_put_its_award_in_doubt(sqlite_database, headings,
     assert asked in list_open_questions(check_list(sqlite_database, f"Họ tên|Năm|{headings}\nLê Văn An|2021|{cells}"))
 
 
-def test_a_remark_beside_a_decisions_number_need_not_be_understood(sqlite_database):
-    text = "Họ tên|Năm|Danh hiệu|Số QĐ|Ghi chú\nLê Văn An|2021|LĐTT|1/QĐ-SYT|Ở xa\nLê Văn Ba|2021|LĐTT||Để năm sau"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "Để năm sau")]
+def test_each_remark_is_listed_once_however_many_there_are(sqlite_database):
+    rows = [f"Lê Văn An|{1995 + number % 25}|LĐTT|Cặp số {number % 60}" for number in range(120)]
+    text = "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows, "Lê Văn Ba|2021|LĐTT|Để lại năm sau"])
+    checked = check_list(sqlite_database, text)
+    assert list_open_questions(checked) == [("remark", "Để lại năm sau")]
+    assert {text for field, text in list_guesses(checked) if field == "remark"} == {f"Cặp số {n}" for n in range(60)}
 
 
-def test_a_column_of_many_different_remarks_is_one_question(sqlite_database):
-    rows = (f"Lê Văn An|{year}|LĐTT|Cặp {year}" for year in range(1995, 2020))
-    checked = check_list(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
-    assert list_open_questions(checked) == [("remark", "Ghi chú: …")]
+@pytest.mark.parametrize(
+    ("lines", "text"),
+    [
+        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Vượt tỷ lệ", "Vượt tỷ lệ"),
+        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Vượt tỷ lệ", "Ghi chú: …"),
+        ("Vòng hai\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Ko đạt", "Ko đạt"),
+        ("Xếp loại dự phòng\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021||Hoàn thành tốt nhiệm vụ", "Xếp loại dự phòng"),
+        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\nII|Còn để ngỏ\n2|Lê Văn Ba|2021|LĐTT", "Còn để ngỏ"),
+    ],
+)
+def test_a_text_that_does_not_stop_the_list_can_still_leave_its_rows_out(sqlite_database, lines, text):
+    sheet = f"STT|Họ tên|Năm|Danh hiệu|{lines}"
+    assert len(list_changes(check_list(sqlite_database, sheet))) == 2
+    assert len(list_changes(check_list(sqlite_database, sheet, {"remark": {text: "-"}}))) == 1
+
+
+def test_a_group_row_that_postpones_its_rows_stops_them(sqlite_database):
+    group = "Các trường hợp để lại năm sau"
+    text = f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\nII|{group}\n1|Lê Văn Ba|2021|LĐTT"
+    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", group)]
+
+
+def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_database):
+    title, annex = "DANH SÁCH TẶNG GIẤY KHEN NĂM 2021", "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
+    text = f"SỞ Y TẾ||Độc lập - Tự do - Hạnh phúc\n{title}\n{annex}\nSTT|Họ tên\n1|Lê Văn An\nII|Đợt sau\n1|Lê Văn Ba"
+    titles = check_list(sqlite_database, text).preview.titles
+    assert [(one.text, one.rows, sorted(one.values)) for one in titles] == [
+        ("SỞ Y TẾ", 2, ["title_section"]),
+        (title, 2, ["title_award", "title_year"]),
+        (annex, 2, ["title_decision_number"]),
+        ("Đợt sau", 1, []),
+    ]
+    answers = {
+        "title_section": {"SỞ Y TẾ": "Sở Tài chính"},
+        "title_award": {title: "Lao động tiên tiến"},
+        "title_year": {"Đợt sau": "2022"},
+        "title_decision_number": {annex: "-", "Đợt sau": "9/QĐ-STC ngày 15/12/2022"},
+    }
+    corrected = check_list(sqlite_database, text, answers)
+    assert list_awards(corrected) == ["An LĐTT 2021", "Ba LĐTT 2022 9/QĐ-STC 2022-12-15"]
+    assert list_records(corrected) == ["Lê Văn An|||tai-chinh", "Lê Văn Ba|||tai-chinh"]
+
+
+def test_an_award_can_be_given_to_a_title_that_names_none(sqlite_database):
+    text = "BẢNG VÀNG THI ĐUA 2021\nSTT|Họ tên|Đơn vị\n1|Lê Văn An|Sở Y tế"
+    (title,) = check_list(sqlite_database, text).preview.titles
+    assert list_awards(check_list(sqlite_database, text, {"title_award": {title.text: "LĐTT"}})) == ["An LĐTT 2021"]
 
 
 def test_the_achievement_under_a_title_gives_the_year(sqlite_database):
@@ -151,8 +203,10 @@ def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_dat
     book = build_book(table)
     book.active.title = "Đăng ký"
     assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "Đăng ký")]
-    for note in ("Ghi chú: đây là danh sách dự kiến", "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"):
-        assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+    note = "Ghi chú: đây là danh sách dự kiến"
+    assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+    note = "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"
+    assert list_guesses(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
 
 
 def build_word_file(table, below):
@@ -199,15 +253,15 @@ def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below,
     assert list_open_questions(check_list(sqlite_database, file)) == [("remark", below)] * is_asked
 
 
-def test_another_award_in_a_rows_remark_is_asked_about(sqlite_database):
+def test_another_award_in_a_rows_remark_is_shown(sqlite_database):
     rows = (f"Lê Văn An|{year}|CSTĐ cấp tỉnh|{remark}" for year, remark in ((2020, ""), (2021, "CSTĐ cơ sở")))
     checked = check_list(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
-    assert list_open_questions(checked) == [("remark", "CSTĐ cơ sở")]
+    assert list_guesses(checked) == [("remark", "CSTĐ cơ sở")]
 
 
-def test_a_row_without_a_tick_in_a_column_of_approvals_is_asked_about(sqlite_database):
+def test_a_row_without_a_tick_in_a_column_of_approvals_is_a_guess(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu|UBND tỉnh tặng\nLê Văn An|2021|LĐTT|x\nLê Văn Ba|2021|LĐTT"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
+    assert list_guesses(check_list(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
 
 
 def test_the_header_of_the_printed_page_can_put_the_table_in_doubt(sqlite_database):
@@ -220,24 +274,6 @@ def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT\nLê Văn Ba|2021|LĐTT")
     book.active["C3"].comment = Comment("Không được duyệt", "Hà")
     assert list_awards(check_list(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
-
-
-@pytest.mark.slow
-def test_a_word_that_no_list_knows_stops_the_import_wherever_it_stands(sqlite_database):
-    for seed in range(60):
-        random = Random(seed)
-        rows = [
-            [random.choice(("Danh sách khen thưởng", "TỔNG HỢP DANH HIỆU THI ĐUA", "Sở Y tế"))],
-            ["STT", "Họ và tên", "Năm", random.choice(("Danh hiệu", "Hình thức khen thưởng"))],
-            ["I", random.choice(("Cá nhân", "Năm 2021"))],
-            [1, "Lê Văn An", 2021, random.choice(("LĐTT", "Bằng khen UBND tỉnh", "CSTĐ cơ sở"))],
-        ]
-        assert check_list(sqlite_database, build_workbook(*rows)).preview.is_ready, seed
-        row = random.choice(rows)
-        word = random.choice(("nhắm", "ướm thử", "tiềm tàng", "mong", "chốt tạm"))
-        row[-1] = random.choice(("{} {}", "{} ({})", "{} - {}")).format(row[-1], word)
-        asked = list_open_questions(check_list(sqlite_database, build_workbook(*rows)))
-        assert any(word in text for _, text in asked), (seed, rows)
 
 
 def test_the_punctuation_of_a_list_does_not_split_a_record(sqlite_database):

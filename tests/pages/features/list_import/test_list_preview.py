@@ -93,6 +93,30 @@ async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_with
     assert preview["is_ready"]
 
 
+async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_one_pass(clerk, recorded):
+    title, refusal = "Đề nghị tặng Giấy khen", "Để lại năm sau"
+    rows = ["Tổ bếp\tNấu ăn ngon\tMới lập", "Tổ xe\tLái xe an toàn\tVượt tỷ lệ", f"Tổ vườn\tVườn đẹp\t{refusal}"]
+    pasted = "\n".join([title, "Tên tập thể\tThành tích\tKết luận của Hội đồng", *rows])
+    await sign_in(clerk, UNIT)
+    form = (await open_page(clerk, "/proposals/list")).form("propose")
+    page = await clerk.post(form.action, data=form.untouched | {"pasted": pasted, "review": "first"})
+    order = [
+        page.text.index(one)
+        for one in ('name="table.1.column.A"', 'id="titles"', 'id="remarks"', 'name="table.1.rows" value="3"')
+    ]
+    assert order == sorted(order)
+    form = read_page(page.text).form("propose")
+    assert (form.untouched["taken"], form.untouched["taken.asked"]) == ([title, "Mới lập", "Vượt tỷ lệ"], [refusal])
+
+    answers = [
+        "Tập thể lao động tiên tiến" if one.startswith("title_award_id") else "" for one in form.untouched["question"]
+    ]
+    changes = {"taken": [title, "Mới lập"], "answer": answers, "review": "first"}
+    form = read_page((await clerk.post(form.action, data=form.untouched | changes)).text).form("propose")
+    assert form.untouched["taken"] == [title, "Mới lập"]
+    assert ("1 tập thể" in form.text, "Tập thể lao động tiên tiến" in form.untouched["answer"]) == (True, True)
+
+
 async def test_answers_given_once_complete_all_proposals(clerk, recorded):
     officer = await sign_in_client(clerk, UNIT)
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]

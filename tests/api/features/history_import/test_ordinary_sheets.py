@@ -1,0 +1,65 @@
+"""Ordinary sheets are ready at once, with the right values, in both languages.
+
+In `ordinary_sheets.txt`, each sheet begins with its kind, the number of its guesses and a name. Lines with `>` are the
+values that it must give. A name without its honorific does not count as a guess.
+"""
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from tests.adapters.spreadsheets import list_reading
+from tests.api.features.history_import.history_lists import (
+    SETTING,
+    SHORT_NAMES,
+    build_book,
+    build_csv,
+    check_list,
+    list_changes,
+    list_guesses,
+)
+
+TEXT = Path(__file__).with_name("ordinary_sheets.txt").read_text(encoding="utf-8")
+in_both_languages = pytest.mark.parametrize("language", ["vi", "en"])
+
+
+def list_sheets(kind):
+    for guesses, name, body in re.findall(rf"^== {kind} (\d+): (.+)\n((?:.+\n)+)", TEXT, re.MULTILINE):
+        sheet, *values = body.strip().split("\n> ")
+        yield pytest.param(sheet, sorted(values), int(guesses), id=name)
+
+
+def describe_facts(change):
+    who = f"{change.subject.name.split()[-1]} {change.subject.unit_id}"
+    for one in change.honours:
+        decision = filter(None, (one.decision_number, one.decided_on))
+        yield " ".join(map(str, (who, SHORT_NAMES[one.award_id], one.year, *decision)))
+    yield from (f"{who} {one.level} {one.year}" for one in change.ratings)
+
+
+def test_every_sheet_of_the_file_is_tried():
+    assert len([*list_sheets("awards"), *list_sheets("proposals")]) == TEXT.count("== ") == 60
+
+
+@pytest.mark.slow
+@in_both_languages
+@pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("awards")))
+def test_a_sheet_of_earlier_awards(sqlite_database, language, sheet, values, guesses):
+    checked = check_list(sqlite_database, build_csv(sheet), setting=replace(SETTING, language=language))
+    assert sorted(fact for change in list_changes(checked) for fact in describe_facts(change)) == values
+    assert checked.preview.is_ready
+    assert len(list_guesses(checked)) == guesses, list_guesses(checked)
+
+
+@pytest.mark.slow
+@in_both_languages
+@pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("proposals")))
+def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
+    monkeypatch.setattr(list_reading.CONTEXT, "say", lambda key: list_reading.WORDING.format_message(language, key))
+    filled = list_reading.read("proposals", build_book(sheet))
+    rows = (row.split("|") for row in list_reading.pick(filled, "subject_name award_id"))
+    assert sorted(f"{name} {SHORT_NAMES[award_id]}" for name, award_id in rows) == values
+    asked = [(one.field, one.text, one.guess) for one in filled.questions if not one.is_name]
+    assert [bool(guess) for *_, guess in asked] == [True] * guesses, asked
