@@ -331,9 +331,9 @@ class HistoryFormat:
     def _read_body_label(self, label: str) -> str:
         awarding_body = labels.read_body_label(label)
         is_letterhead = (
-            awarding_body == label
+            awarding_body.split() == label.split()
             and label.isupper()
-            and self._awards.classify_body(awarding_body) is AwardingBody.THIS_PROVINCE
+            and self._awards.classify_body(label.strip().splitlines()[0]) is AwardingBody.THIS_PROVINCE
         )
         return "" if is_letterhead or self.units.find_unit(awarding_body) else awarding_body
 

@@ -41,6 +41,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 from suyton.adapters.spreadsheets.table_finding import Table
 from suyton.domain.names import canonicalize_name, fold_for_search
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.phrases import trim
 from suyton.domain.text.readings import get_value
 
 SAMPLES_SHOWN = 3
@@ -107,7 +108,7 @@ def _describe_titles(
     for position, title in enumerate(filled.titles):
         if position < MAX_TITLES_SHOWN or title.answers or title.text in shown:
             values = {
-                TITLE_PREFIX + name: by_id[name].labels.get(get_value(by_id[name].read(text)), text)
+                TITLE_PREFIX + name: by_id[name].labels.get(get_value(by_id[name].read(text)), trim(text))
                 for name, text in title.values.items()
             }
             answers = {TITLE_PREFIX + name: text for name, text in title.answers.items()}
