@@ -19,14 +19,18 @@ from suyton.papers.phrases import Awards, Content, TermLookup, format_two_digits
 class SubmittedCase:
     kind: SubjectKind
     decided_above: bool = False
+    is_barred: bool = False
+    """Whether its unit has lost the lead that the award requires, so that it is left out."""
 
 
 def build_submission_to_chairman(
     sitting: Sitting, cases_by_id: Mapping[str, SubmittedCase], office: IssuingOffice, awards: Awards, terms: TermLookup
 ) -> Content:
     minutes = build_sitting_minutes(sitting)
-    recommended = format_winning_rows(minutes.lines, awards)
-    kinds = [cases_by_id[line.nomination_id] for line in minutes.lines if line.result.value == "carried"]
+    lines = [
+        one for one in minutes.lines if one.result.value == "carried" and not cases_by_id[one.nomination_id].is_barred
+    ]
+    recommended, kinds = format_winning_rows(lines, awards), [cases_by_id[one.nomination_id] for one in lines]
     on = to_local_date(sitting.stage_since)
     subject = "Về việc đề nghị khen thưởng theo kết quả họp Hội đồng Thi đua - Khen thưởng"
     return {

@@ -168,8 +168,9 @@ def _render_wall(ctx: PageContext, round_: BlocRound, grid: ScoreGrid) -> Respon
             _rank_columns(ctx, round_, columns),
             tuple(replace(row, cells=tuple(map(show_typed, row.cells))) for row in grid.rows),
         )
-    facts = {"grid": grid, "is_draft": draft is not None, "refresh": PROJECTOR_REFRESH_SECONDS}
-    return ctx.render_page("round/wall.html", round=round_, **facts)
+    return ctx.render_page(
+        "round/wall.html", round=round_, grid=grid, is_draft=draft is not None, refresh=PROJECTOR_REFRESH_SECONDS
+    )
 
 
 @router.get("/scores")

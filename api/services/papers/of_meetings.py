@@ -108,7 +108,10 @@ def render_sitting_pdf(
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
         content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
     else:
-        submitted = {name: SubmittedCase(one.subject_kind, one.is_decided_above) for name, one in cases.items()}
+        submitted = {
+            name: SubmittedCase(one.subject_kind, one.is_decided_above, one.has_lost_lead)
+            for name, one in cases.items()
+        }
         content = build_submission_to_chairman(sitting, submitted, office, awards, sources.get_vietnamese_label)
     return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 

@@ -9,7 +9,7 @@ from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notic
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, build_role_scopes
 from suyton.domain.round.places import list_places
-from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
+from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
 
 
 def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
@@ -45,11 +45,20 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
 
 
 def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
-    """Tell a unit that it may propose itself, and the leader that a tie has fewer candidates."""
+    """Tell a unit that it may propose itself or leads again, and the leader that a tie has fewer candidates."""
     after, facts = step.state, build_round_notice_facts(step.state)
     for one in (one for one in after.invited if one not in before.invited):
         offer = {"award": one.award_id, "until": (one.due_at or one.at).isoformat()}
         yield from announce("invited_to_propose", [Addressee(Role.UNIT_OFFICER, one.unit_id)], step, facts | offer)
+    office = Addressee(Role.STANDING_OFFICER, build_role_scopes(after)[Role.STANDING_OFFICER])
+    still_out = {one.candidate for one in after.withdrawn}
+    restored = (one.candidate for one in before.withdrawn if one.is_displaced and one.candidate not in still_out)
+    for case in restored if step.entry.tag == SCORES_CORRECTED else ():
+        told, names = (
+            [Addressee(Role.UNIT_OFFICER, case.unit_id), office],
+            {"unit": case.unit_name, "award": case.award_id},
+        )
+        yield from announce("leads_again", told, step, facts | names)
     was_tied, is_tied = ([one.line.unit_name for one in list_places(state) if one.is_tied] for state in (before, after))
     if before.stage is after.stage is RoundStage.TIED and was_tied != is_tied:
         leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])

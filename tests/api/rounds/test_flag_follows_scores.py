@@ -245,3 +245,20 @@ async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
     assert (await bloc.office.ask(minutes)).is_success
+
+
+async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_it_leads_again(bloc, own_province):
+    former = await report_first_leader(bloc)
+    sitting = (
+        "/sittings/"
+        + (await advance_nomination(own_province.client, get_id(former), "awaiting_decision"))["sitting_id"]
+    )
+    name = (await bloc.office.read(former))["unit_name"]
+    assert name in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
+    await correct(bloc, 98)
+    await read_hold(bloc, former)
+    await bloc.office.do(f"{former}/refusal", {"reason": "Không còn dẫn đầu"})
+    assert name not in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
+    await correct(bloc, 89)
+    for reader in (bloc.office, await own_province.sign_in(LEADER)):
+        assert "leads_again" in await list_notice_codes(reader, bloc.path)
