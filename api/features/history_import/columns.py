@@ -42,7 +42,7 @@ from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLev
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
 from suyton.domain.text import office_phrases
 from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
-from suyton.domain.text.phrases import find_all, split_at_first_separator, trim
+from suyton.domain.text.phrases import find_all, normalize_phrase, split_at_first_separator, trim
 from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.text.reservations import says_not_granted
 from suyton.domain.text.short_forms import canonicalize_award_name
@@ -318,12 +318,15 @@ class HistoryFormat:
         """
         lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
         for line in reversed(lines):
-            unit_id = self.units.find_unit(self.units.split_workplace(line)[1])
+            place, unit = self.units.split_workplace(line)
+            unit_id = self.units.find_unit(unit)
             is_collector = find_all(
                 "thi đua|(ủy ban nhân dân|ubnd) (tỉnh|thành phố)|^tập thể|^hộ|^cơ sở$", normalize_heading_text(line)
             )
             if unit_id == self._setting.province.standing_body_id and line.isupper():
                 continue
+            if unit_id and find_all("quyết định|danh sách|kèm theo|căn cứ", normalize_phrase(place)):
+                return fix_all_caps(unit)  # the other words are no workplace
             if unit_id or (office_phrases.is_unit_name(line) and not (is_collector or find_award_name(line))):
                 return fix_all_caps(line)
         return ""

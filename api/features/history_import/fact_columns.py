@@ -26,6 +26,7 @@ from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.domain.features.history_import.phrases import guess_rating, split_decision, split_off_years
 from suyton.domain.record.earlier_awards import count_awards, find_award_name, is_body_name, strip_lead_in
 from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, normalize_award_phrase
+from suyton.domain.text.personal_names import has_common_family_name
 from suyton.domain.text.phrases import find_all, match_start, normalize_phrase, trim
 
 _AWARD_HEADING = "danh hiệu|hình thức( khen| thi đua|$)|(kết quả |thành tích )?(thi đua )?khen thưởng"
@@ -65,6 +66,8 @@ class _Rivals:
         awards = (c for c in self._list_columns(AWARD) if c not in unread and not is_result_heading(self._headings[c]))
         unread |= self._find_grounds(list(awards))
         unread |= {c for c in self._list_columns(*DETAILS) if self._describes_unread_fact(c, unread)}
+        signers = (c for c in self._list_columns(BODY) if self._is_weak(c))
+        unread |= {c for c in signers if _most_cells_match(self._cells[c], has_common_family_name)}
         for name in (AWARD, RATING, *DECISION):
             columns = [c for c in self._list_columns(name) if c not in unread]
             weak = {c for c in columns if self._is_weak(c)}

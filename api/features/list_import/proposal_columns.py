@@ -1,18 +1,19 @@
 """The columns of a list of proposals, and the ways in which offices write them."""
 
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
 from typing import Protocol
 
 from api.features.list_import.context import ImportContext
-from suyton.adapters.spreadsheets.headings import Clues
+from suyton.adapters.spreadsheets.headings import Clues, Header, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, requires_state_order
+from suyton.domain.record.earlier_awards import count_awards
 from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
@@ -260,7 +261,25 @@ def build_proposal_spreadsheet_format(
         _row_lacks_award_and_summary,
         has_doubtful_name=_has_doubtful_name,
         list_implied_texts=lambda _: [refiner.unit_name],
+        guess_more_columns=_ignore_grounds,
     )
+
+
+def _ignore_grounds(
+    header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str], titles: Mapping[str, str]
+) -> dict[int, str]:
+    """Leave a column such as “Danh hiệu năm 2025” unread if the title proposes one award that none of its cells has."""
+    title = titles.get("award_id", "")
+    proposed = phrases.guess_award(title) if count_awards(title) == 1 else ""
+
+    def is_grounds(column: int) -> bool:
+        words = normalize_heading_text(" ".join(header.texts.get(column, ())))
+        awards = {phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
+        return bool(awards and proposed not in awards and find_all(r"20\d\d", words) and not find_all("đề nghị", words))
+
+    return {
+        column: IGNORED for column, name in fields.items() if proposed and name == "award_id" and is_grounds(column)
+    }
 
 
 def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:

@@ -13,6 +13,12 @@ from tests.pages.signing_in import open_as, sign_in
 FORM_URL = f"/rounds/{BY_TABLE}/scores?missing=1"
 
 
+@pytest.fixture(autouse=True)
+def without_draft(populated):
+    """Delete the draft that an earlier test has left by sending the form."""
+    populated.database.form_drafts.delete_draft(LEADER, f"/rounds/{BY_TABLE}/scores", "adopt_scores")
+
+
 @pytest.mark.parametrize(
     ("typed", "wrong"),
     [

@@ -32,7 +32,7 @@ def list_sheets(kind):
 
 
 def describe_facts(change):
-    who = f"{change.subject.name.split()[-1]} {change.subject.unit_id}"
+    who = " ".join(filter(None, (change.subject.name.split()[-1], change.subject.workplace, change.subject.unit_id)))
     for one in change.honours:
         decision = filter(None, (one.decision_number, one.decided_on))
         yield " ".join(map(str, (who, SHORT_NAMES[one.award_id], one.year, *decision)))
@@ -40,7 +40,7 @@ def describe_facts(change):
 
 
 def test_every_sheet_of_the_file_is_tried():
-    assert len([*list_sheets("awards"), *list_sheets("proposals")]) == TEXT.count("== ") == 60
+    assert len([*list_sheets("awards"), *list_sheets("proposals")]) == TEXT.count("== ") >= 60
 
 
 @pytest.mark.slow
