@@ -30,7 +30,7 @@ from suyton.adapters.persistence.decisions.stalled_drafts import (
 from suyton.adapters.persistence.maintenance.scheduled_jobs import SERVICE_SUBJECT, Job
 from suyton.adapters.persistence.records.record_conflicts import make_conflict_notice
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, PaperAssignment, Role
-from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
+from suyton.domain.ballot.ballot import Candidate, LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.announcements import announce_decision
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import strike_nomination
@@ -52,10 +52,10 @@ from suyton.domain.person import Person, PersonStage, Substitute
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
-from suyton.domain.round.announcements import announce_round
-from suyton.domain.round.bloc_round import LateInvitation
+from suyton.domain.round.announcements import announce_changed_lead, announce_round
+from suyton.domain.round.bloc_round import LateInvitation, Withdrawal
 from suyton.domain.round.notices import RoundNotices
-from suyton.domain.round.procedure import MEMBERS_CHANGED, RoundStage
+from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
 from suyton.domain.round.score_table import FinalScore, ScoreLine, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import Station
@@ -268,6 +268,11 @@ def round_and_decision_announcements():
     tied = replace(scoring, stage=RoundStage.TIED, tally=tally(LineResult.TIE_OPEN))
     invited = (LateInvitation(UNIT, cases.FLAG, NOW, later),)
     yield from announce_round(tied, Step(replace(tied, withdrawn_late=("n",), invited=invited), entry))
+    displaced = (Withdrawal(Candidate("n", UNIT, "Sở Y tế", cases.FLAG), NOW, is_displaced=True),)
+    yield from announce_round(
+        replace(scoring, withdrawn=displaced), Step(scoring, replace(entry, tag=SCORES_CORRECTED))
+    )
+    yield announce_changed_lead(scoring, "k", NOW)
     leaving = ScoreLine("roi-khoi", "Sở Rời khối", self_score=Decimal(90))
     larger = replace(scoring, scores=(*scoring.scores, leaving))
     yield from announce_round(larger, Step(scoring, replace(entry, tag=MEMBERS_CHANGED)))

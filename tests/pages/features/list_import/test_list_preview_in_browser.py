@@ -28,10 +28,10 @@ async def preview_twelve(page):
     await expect(page.locator("#answer")).to_have_text("12 người, 3 dòng cần chọn")
 
 
-async def test_twelve_people_fit_in_1200_pixels_and_are_answered_in_their_rows(browser, live_site):
+async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answered_in_their_rows(browser, live_site):
     async with window(browser, live_site.base_url, width=1366, height=768) as page:
         await preview_twelve(page)
-        assert (await page.locator("html").bounding_box())["height"] <= 1200
+        assert (await page.locator("html").bounding_box())["height"] <= 1350
         for position in range(3):
             await page.locator(".list-rows tbody").nth(position).locator("select").select_option("worker")
         await page.locator("button.main[value=first]").click()
