@@ -47,6 +47,10 @@ from suyton.domain.text.readings import NotUnderstood, Reading, get_value
 from suyton.domain.text.reservations import says_not_granted, says_revoked
 from suyton.domain.text.written_dates import is_date_or_year, split_day_order
 
+_NAMED_AFTER_A_YEAR = (
+    "(?<!pháp )(?<!kỷ )luật|hiến pháp|pháp lệnh|nghị (quyết|định)|chỉ thị|chiến lược|chương trình|đề án"
+)
+
 
 @lru_cache(4096)
 def split_award_cell(text: str) -> list[str]:
@@ -344,10 +348,16 @@ class RowFacts:
             texts[YEAR] = slot.named[YEAR]
         elif not texts.get(YEAR):
             texts[YEAR] = context.get(YEAR, "") if YEAR not in slot.details else ""
-            if not get_value(self._read_years(texts[YEAR])):
+            if not get_value(self._read_years(texts[YEAR])) or self._has_year_of_a_name(texts):
                 self._guess_year(part, context.get(NUMBER, ""))
         part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
         return part
+
+    def _has_year_of_a_name(self, texts: Mapping[str, str]) -> bool:
+        """Return whether a title's year is that of a law or a programme, long before the decision."""
+        titles = (text for group in self._row.labels for text in group if texts[YEAR] in text)
+        is_too_early = DAY in texts and not find_stated_year(texts[YEAR], texts[DAY])
+        return is_too_early and any(find_all(_NAMED_AFTER_A_YEAR, normalize_heading_text(text)) for text in titles)
 
     def _guess_year(self, part: RowPart, decision_label: str) -> None:
         """Take the year that the row's grounds or its decision's words state, or else the decision's date."""

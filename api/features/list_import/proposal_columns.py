@@ -61,6 +61,7 @@ _AWARDING_BODY_CLUES = Clues(
 POST_CLUES = Clues(
     "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
 )
+_GROUNDS = "căn cứ|cơ sở đề nghị|điều kiện|tiêu chuẩn|thành tích|lý do"
 _BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|year) of birth"
 _STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
 
@@ -268,14 +269,15 @@ def build_proposal_spreadsheet_format(
 def _ignore_grounds(
     header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str], titles: Mapping[str, str]
 ) -> dict[int, str]:
-    """Leave a column such as “Danh hiệu năm 2025” unread if the title proposes one award that none of its cells has."""
+    """Leave a column such as “Căn cứ” or “Danh hiệu năm 2025” unread if none of its cells has the title's award."""
     title = titles.get("award_id", "")
     proposed = phrases.guess_award(title) if count_awards(title) == 1 else ""
 
     def is_grounds(column: int) -> bool:
         words = normalize_heading_text(" ".join(header.texts.get(column, ())))
         awards = {phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
-        return bool(awards and proposed not in awards and find_all(r"20\d\d", words) and not find_all("đề nghị", words))
+        is_of_a_year = find_all(r"20\d\d", words) and not find_all("đề nghị", words)
+        return bool(awards and proposed not in awards and (is_of_a_year or find_all(_GROUNDS, words)))
 
     return {
         column: IGNORED for column, name in fields.items() if proposed and name == "award_id" and is_grounds(column)

@@ -23,8 +23,8 @@ _DENIED = (
 )
 _POSTPONED = (
     "(để|chuyển|dời|lùi|xét)( (lại|sang|vào|đến|xét|xem xét))* (năm|đợt|kỳ|lần)( học)? (sau|tới)"
-    r"|để lại( (năm|đợt|kỳ|xét|xem|chờ|do|vì|hồ sơ|\d+)|$)|tạm (hoãn|dừng|ngừng)( (xét|khen|lại|do|vì|chờ)|$)"
-    "|(hoãn|dừng) (xét|khen)|^hoãn( lại)?$"
+    r"|để lại( (năm|đợt|kỳ|xét|xem|chờ|do|vì|hồ sơ|\d+)|$)|tạm hoãn(?! (nghĩa vụ|gọi|hợp đồng))|^hoãn$"
+    f"|(hoãn|dừng|ngừng|gác) (lại|sang|đến|chờ|do|vì|{_GRANTING})|tạm (dừng|ngừng|gác)$"
 )
 _WITHDRAWN = "(xin|đã|tự) rút(?! (kinh|gọn|ngắn|tiền))|rút (hồ sơ|tên|đề nghị|khỏi|lui)|^rút$"
 _PROPOSING = "đề (nghị|xuất|cử)"

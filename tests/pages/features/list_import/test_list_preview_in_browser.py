@@ -33,7 +33,7 @@ async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answer
         await preview_twelve(page)
         assert (await page.locator("html").bounding_box())["height"] <= 1350
         for position in range(3):
-            await page.locator(".list-rows tbody").nth(position).locator("select").select_option("worker")
+            await page.locator(".list-rows .needs_choice").nth(position).locator("select").select_option("worker")
         await page.locator("button.main[value=first]").click()
         await expect(page.locator("#answer")).to_have_text("12 người, không cần chọn thêm")
 
