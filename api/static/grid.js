@@ -54,7 +54,7 @@ function fill(field, text) {
   } else field.value = said;
 }
 
-// A table that ends in a blank row grows by what is pasted: the fields of a row carry its number.
+// A table that ends in a blank row grows by what is typed or pasted: the fields of a row carry its number.
 function grown(table) {
   const last = rows(table).at(-1);
   if (!last.matches("[data-grows]")) return null;
@@ -120,7 +120,8 @@ for (const form of document.querySelectorAll("form[data-sum]")) {
   table.addEventListener("focusin", ({ target }) => target.matches(".adoption input") && target.select());
   table.addEventListener("paste", paste);
   showReasons(form);
-  form.addEventListener("input", () => {
+  form.addEventListener("input", ({ target }) => {
+    if (target.closest("tr") === rows(table).at(-1)) grown(table);
     showReasons(form);
     clearTimeout(later);
     later = setTimeout(reckon, 300, form);

@@ -64,6 +64,27 @@ async def test_the_score_table_grows_by_what_is_pasted(page):
     await expect(added).to_have_value("deduction")
 
 
+async def test_the_score_table_grows_while_one_types_in_its_last_row(page):
+    await page.goto(f"/rounds/{BY_TABLE}/score-table")
+    rows = page.locator("tbody tr")
+    before = await rows.count()
+    await rows.last.locator("input").first.click()
+    await page.keyboard.type("X.1")
+    await page.keyboard.press("Enter")
+    await page.keyboard.type("X.2")
+    await expect(rows).to_have_count(before + 2)
+    await expect(page.locator(f'[name="code:{before}"]')).to_have_value("X.2")
+
+
+async def test_a_click_selects_what_was_typed_in_a_cell(page):
+    await page.goto(f"/rounds/{BY_TABLE}/scores?missing=1")
+    cell, other = (page.locator(f'[name="points:{FILLED}:{code}"]') for code in ("I.1", "I.2"))
+    for field, text in ((cell, "19"), (other, "5"), (cell, "9")):
+        await field.click()
+        await page.keyboard.type(text)
+    await expect(cell).to_have_value("9")
+
+
 async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types_and_keeps_a_draft(page):
     await page.goto(f"/rounds/{BY_TABLE}/scores?missing=1")
     reason, first = page.locator(f'[name="reason:{AWAITED}"]'), page.locator(f'[name="points:{AWAITED}:I.1"]')
