@@ -8,6 +8,7 @@ from functools import partial
 from typing import Protocol
 
 from api.features.list_import.context import ImportContext
+from suyton.adapters.spreadsheets.column_guesses import TICK
 from suyton.adapters.spreadsheets.headings import Clues, Header, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
@@ -18,7 +19,7 @@ from suyton.domain.record.identity import is_name_of_unit
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.text import office_phrases as phrases
-from suyton.domain.text.phrases import find_all, match_start
+from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
 from suyton.domain.text.readings import Guessed, Read, Reading, get_value
 from suyton.domain.text.written_dates import read_birth
 from suyton.wording import Language
@@ -62,6 +63,7 @@ POST_CLUES = Clues(
     "chức (vụ|danh)|công việc|vị trí|nghề nghiệp|nhiệm vụ (được|chính|đảm)", recognize=phrases.is_job_title
 )
 _GROUNDS = "căn cứ|cơ sở đề nghị|điều kiện|tiêu chuẩn|thành tích|lý do"
+_NO_INITIATIVE = "0|(không|chưa)( có)?( sáng kiến)?|có sáng kiến"
 _BIRTH = "((ngày|tháng|năm|và) )+sinh|sinh (ngày|năm)|(ns|ntns)$|(date|year) of birth"
 _STAFF_NUMBER = "(mã( số)?|số hiệu) (cán bộ|công chức|viên chức|nhân viên|cb|nv|cbcc\\w*)|ms(cb|nv)|staff number"
 
@@ -318,6 +320,10 @@ class _ProposalRefiner:
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         texts["award_id"] = _add_body_to_award(texts["award_id"], texts["giver"], find_code)
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
+        if TICK.fullmatch(named := texts.get("initiatives", "")) or match_whole(
+            _NO_INITIATIVE, normalize_phrase(named)
+        ):
+            texts["initiatives"] = ""
         stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
         if stated or not texts["subject_kind"]:
             reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated)

@@ -86,7 +86,7 @@ ANY_AWARD = (
 )
 _LEAD_IN = (
     r"((ds|danh sách) ((?!không )\w+ ){1,15}?đề nghị )?((phần|mục) \w+ |(ds|danh sách|trích ngang|tổng hợp|các|đối với"
-    r"|cá nhân|và|được|đề nghị|xét|tặng|thưởng|công nhận|danh hiệu( thi đua)?|hình thức|khen thưởng|\d+"
+    r"|cá nhân|và|được|đề nghị|(bình )?xét|tặng|thưởng|công nhận|danh hiệu( thi đua)?|hình thức|khen thưởng|\d+"
     r"|tập thể(?! lao động)|(chủ tịch )?ủy ban nhân dân tỉnh|giám đốc( sở)?|thủ tướng chính phủ) )*"
 )
 """Words before an award's name: “Danh sách cá nhân đề nghị tặng danh hiệu”."""

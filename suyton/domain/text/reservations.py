@@ -19,11 +19,11 @@ _DENIED = (
     rf"(không|ko|k|chưa) (được )?({_GRANTING})|^(không|chưa) được$"
     r"|(không|ko|k|chưa) đạt(?! (\d+ )?(chỉ tiêu|kế hoạch|chuẩn|giải))"
     "|((không|ko|k|chưa) (đủ|đảm bảo|bảo đảm)|thiếu) (điều kiện|tiêu chuẩn|(số )?phiếu|tỷ lệ)(?! tái cử)"
-    "|từ chối( (khen|xét|hồ sơ)|$)|bị (loại|bác|trả)|^loại$|loại khỏi|^trượt|trả (lại )?hồ sơ|^trả (lại|về)$"
+    "|từ chối( (khen|xét|hồ sơ)|$)|bị (loại|bác|trả)|^loại$|(loại|đưa ra|xóa|gạch)( tên)? khỏi|^trượt|trả (lại )?hồ sơ|^trả (lại|về)$"
 )
 _POSTPONED = (
     "(để|chuyển|dời|lùi|xét)( (lại|sang|vào|đến|xét|xem xét))* (năm|đợt|kỳ|lần)( học)? (sau|tới)"
-    r"|để lại( (năm|đợt|kỳ|xét|xem|chờ|do|vì|hồ sơ|\d+)|$)|tạm hoãn(?! (nghĩa vụ|gọi|hợp đồng))|^hoãn$"
+    r"|để lại( (năm|đợt|kỳ|xét|xem|chờ|do|vì|hồ sơ|\d+)|$)|tạm hoãn(?! (nghĩa vụ|gọi|hợp đồng))|^hoãn$|^chờ kết luận"
     f"|(hoãn|dừng|ngừng|gác) (lại|sang|đến|chờ|do|vì|{_GRANTING})|tạm (dừng|ngừng|gác)$"
 )
 _WITHDRAWN = "(xin|đã|tự) rút(?! (kinh|gọn|ngắn|tiền))|rút (hồ sơ|tên|đề nghị|khỏi|lui)|^rút$"

@@ -112,6 +112,8 @@ def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_databa
         ("Danh hiệu|Số QĐ|Ghi chú", "LĐTT|1/QĐ-SYT|Đơn vị xin rút", ("remark", "Đơn vị xin rút")),
         ("Danh hiệu|Ghi chú", "LĐTT|Hoãn sang năm sau", ("remark", "Hoãn sang năm sau")),
         ("Danh hiệu|Ghi chú", "LĐTT|Tạm hoãn công nhận", ("remark", "Tạm hoãn công nhận")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Đưa ra khỏi danh sách", ("remark", "Đưa ra khỏi danh sách")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Chờ kết luận thanh tra", ("remark", "Chờ kết luận thanh tra")),
         ("Danh hiệu|Lý do", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
         ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
         ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),

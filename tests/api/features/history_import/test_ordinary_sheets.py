@@ -63,3 +63,9 @@ def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
     assert sorted(f"{name} {SHORT_NAMES[award_id]}" for name, award_id in rows) == values
     asked = [(one.field, one.text, one.guess) for one in filled.questions if not one.is_name]
     assert [bool(guess) for *_, guess in asked] == [True] * guesses, asked
+
+
+@pytest.mark.parametrize(("cell", "name"), [("x", ""), ("Có", ""), ("Không", ""), ("Sổ điện tử", "Sổ điện tử")])
+def test_a_tick_or_a_denial_is_no_initiative_of_a_proposal(cell, name):
+    sheet = f"Họ và tên|Chức vụ|Danh hiệu|Thành tích|Sáng kiến\nLê Văn An|Chuyên viên|CSTĐCS|Số hóa hồ sơ|{cell}"
+    assert list_reading.pick(list_reading.read("proposals", build_book(sheet)), "initiatives") == [name]
