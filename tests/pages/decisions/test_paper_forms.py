@@ -115,6 +115,8 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor):
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, recorded):
     round_ = populated.database.case_queries.get_round("2024.kinh-te")
+    rivals = (Candidate(f"n-{one.unit_id}", one.unit_id, one.unit_name, MERIT) for one in round_.scores[-2:])
+    round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
     populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
