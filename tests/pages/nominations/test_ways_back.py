@@ -46,7 +46,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
     path = f"/nominations/{case['id']}"
 
     _, page = await withdraw(visitor, path)
-    assert f"/rounds/{case['round_id']}/proposal" not in page.links
+    assert "Đề nghị lại" not in page.words
     assert (await send(visitor, page.form("take_back"), {})).status_code == 303
     assert (await unit.read(path))["stage"] == "acclaimed"
 
