@@ -15,6 +15,7 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import REQUESTS_AFTER_ISSUE
+from suyton.domain.errors import Unsettled
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.ports import Rulebooks
@@ -70,4 +71,7 @@ class WorkflowActs:
         case = await run_in_threadpool(
             build_workflow_input, stored, self.database.case_queries, self.rulebooks, reopens=True
         )
-        return await self.sender.send_opening_act(act, case)
+        try:
+            return await self.sender.send_opening_act(act, case)
+        except Unsettled:  # Temporal may have repeated what a reopened run has answered to this key
+            return await self.sender.send_opening_act(act.with_fresh_update_id(), case)

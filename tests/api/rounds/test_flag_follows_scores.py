@@ -7,6 +7,7 @@ from decimal import Decimal
 import pytest
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.cases import consequences
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.domain.round.bloc_round import with_unit_scores
 from tests.api.callers import FLAG, MERIT, do_with_retries, format_days_ahead
@@ -262,3 +263,14 @@ async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_i
     await correct(bloc, 89)
     for reader in (bloc.office, await own_province.sign_in(LEADER)):
         assert "leads_again" in await list_notice_codes(reader, bloc.path)
+
+
+async def test_a_fresh_ballot_that_had_to_wait_opens_with_the_same_key_after_the_report(bloc, monkeypatch):
+    await report_first_leader(bloc)
+    await correct(bloc, 98)
+    await bloc.propose(UNIT, FLAG)
+    leader, body = await bloc.province.sign_in(LEADER), {"closes_at": format_days_ahead(1)}
+    with monkeypatch.context() as meanwhile:
+        meanwhile.setattr(consequences, "list_awaited_receivers", lambda *_: {"nomination:late"})
+        assert (await leader.do(f"{bloc.path}/ballot", body, 503, key="once"))["code"] == "unsettled"
+    await leader.do(f"{bloc.path}/ballot", body, key="once")
