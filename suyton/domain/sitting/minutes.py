@@ -16,7 +16,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
 from suyton.domain.sitting.items import find_item_vote
 from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
-from suyton.domain.sitting.timeline import CountedBallot
+from suyton.domain.sitting.timeline import TimelineBallot
 from suyton.domain.sitting.vote_entitlement import list_seats_asked_in_writing, list_seats_owing_opinion
 from suyton.domain.units.organisation import Seat
 
@@ -104,7 +104,7 @@ def compute_basis_points(votes: int, total: int) -> int:
     return (20_000 * votes + total) // (2 * total) if total else 0
 
 
-def build_sitting_minutes(sitting: Sitting, ballots: Iterable[CountedBallot] = ()) -> MinutesData:
+def build_sitting_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot] = ()) -> MinutesData:
     """Collect a sitting's figures. Without its ``ballots``, the attendance of the latest one is assumed for all."""
     tally, by_id = sitting.tally, {one.ballot_id: one for one in ballots if sitting.second}
     lines = (
@@ -168,7 +168,7 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     )
 
 
-def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: CountedBallot | None) -> LineMinutes:
+def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: TimelineBallot | None) -> LineMinutes:
     present = ballot.present if ballot else len(sitting.roll)
     given = sitting.opinions
     if sitting.second is not None and not line.ballot_id:

@@ -21,7 +21,7 @@ class PresenceChange:
 
 
 @dataclass(frozen=True)
-class CountedBallot:
+class TimelineBallot:
     """The turnout of one ballot that had a result."""
 
     ballot_id: str
@@ -42,7 +42,7 @@ class SittingTimeline:
     presence_changes: tuple[PresenceChange, ...] = ()
     added: Mapping[str, datetime] = field(default_factory=dict)
     """When each nomination was put on the agenda after the sitting was convened."""
-    ballots: tuple[CountedBallot, ...] = ()
+    ballots: tuple[TimelineBallot, ...] = ()
     second_ballot_id: str = ""
     """The id of the latest further ballot."""
 
@@ -71,7 +71,7 @@ def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> Sitting
             return replace(timeline, second_ballot_id=entry.facts.get("ballot", ""))
         case SittingAct.RECORD_TIE | SittingAct.CONCLUDE:
             figures = (int(entry.facts.get(name, 0)) for name in ("members", "present", "opinions", "cast"))
-            ballot = CountedBallot(timeline.second_ballot_id, entry.at, *figures)
+            ballot = TimelineBallot(timeline.second_ballot_id, entry.at, *figures)
             return replace(timeline, ballots=(*timeline.ballots, ballot))
         case SittingAct.CORRECT_PRESENCE:
             came, left = entry.facts.get("came", ""), entry.facts.get("left", "")
