@@ -190,7 +190,7 @@ async def preview_table(officer, *lines, **fields):
 async def test_the_preview_names_every_filled_column_that_is_not_read(officer):
     for heading, cell, count in (("Họ và tên", "cư", 1), ("Khác", "La Văn Cư", 1), ("Quê", "Ba Bể", 1), ("Quê", "", 0)):
         shown = await preview_table(officer, f"{HEADINGS}|{heading}", f"La Văn An|Lái xe||Giấy khen|a|{cell}")
-        assert ["not read: F" in warning for warning in shown["warnings"]] == [True] * count
+        assert ["not stored: F" in warning for warning in shown["warnings"]] == [True] * count
 
 
 async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
