@@ -20,7 +20,7 @@ from api.features.history_import.labels import (
     read_rating_heading,
 )
 from api.features.history_import.row_facts import split_award_cell
-from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, is_tick_or_blank
 from suyton.adapters.spreadsheets.headings import Header, is_row_number_heading, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.domain.features.history_import.phrases import guess_rating, split_decision, split_off_years
@@ -151,10 +151,6 @@ def _starts_with_award(text: str) -> bool:
     return bool(match_start(ANY_AWARD, normalize_award_phrase(strip_lead_in(trim(split_off_years(text)[1])))))
 
 
-def _is_tick_or_blank(text: str) -> bool:
-    return bool(TICK.fullmatch(text) or NO_TICK.fullmatch(text))
-
-
 def _guess_unmapped_columns(
     header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str]
 ) -> dict[int, str]:
@@ -172,12 +168,12 @@ def _guess_unmapped_columns(
         ):
             found[column] = AWARD
         elif (YEAR in named and _most_cells_match(cells, guess_rating)) or (
-            read_rating_heading(headings) and _most_cells_match(cells, _is_tick_or_blank)
+            read_rating_heading(headings) and _most_cells_match(cells, is_tick_or_blank)
         ):
             found[column] = RATING
         elif _most_cells_match(cells, lambda text: "/" in split_decision(text).number):
             found[column] = NUMBER
-        elif YEAR in named and _most_cells_match(cells, _is_tick_or_blank):
+        elif YEAR in named and _most_cells_match(cells, is_tick_or_blank):
             found[column] = YEAR
     # Among columns of years, one may be empty, or have only remarks.
     known = {**fields, **found}

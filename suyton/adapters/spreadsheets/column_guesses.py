@@ -23,6 +23,10 @@ PAST = "đã (được|đạt|nhận|khen)|năm trước|các năm|gần nhất|
 """Words in the heading of a column about earlier years."""
 
 
+def is_tick_or_blank(text: str) -> bool:
+    return bool(TICK.fullmatch(text) or NO_TICK.fullmatch(text))
+
+
 def is_tick(clues: Clues, text: str) -> bool:
     return bool(TICK.fullmatch(text)) or trim_name(text).casefold() in clues.tick_words
 

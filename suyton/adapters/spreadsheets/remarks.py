@@ -10,7 +10,7 @@ from functools import cache
 from itertools import takewhile
 from typing import NamedTuple
 
-from suyton.adapters.spreadsheets.column_guesses import NO_TICK, PAST, TICK
+from suyton.adapters.spreadsheets.column_guesses import NO_TICK, PAST, TICK, is_tick_or_blank
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
 from suyton.adapters.spreadsheets.row_kinds import Labels, is_title
 from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetFormat
@@ -106,7 +106,7 @@ class RemarkFinder:
         return {row.cells[column].text.strip() for row in self._rows if column in row.cells}
 
     def _is_outcome_column(self, column: int) -> bool:
-        has_only_ticks = all(map(_is_tick_or_blank, self._collect_texts(column)))
+        has_only_ticks = all(map(is_tick_or_blank, self._collect_texts(column)))
         pattern = f"{_OUTCOME}|{_TICKED_OUTCOME}" if has_only_ticks else _OUTCOME
         return self._has_heading(column, pattern) and not self._has_heading(column, f"{_COUNT}|{PAST}")
 
@@ -119,7 +119,7 @@ class RemarkFinder:
 
     def _read_cell(self, column: int, text: str, is_decided: bool) -> Iterator[Remark]:
         heading = self._get_heading(column)
-        if column in self._outcomes and _is_tick_or_blank(text):
+        if column in self._outcomes and is_tick_or_blank(text):
             if bool(TICK.fullmatch(text)) == self._stops(heading):
                 is_plain = TICK.fullmatch(text) or (
                     text.isalpha() and match_whole(_APPROVAL, normalize_heading_text(heading))
@@ -168,10 +168,6 @@ def _is_note(row: SheetRow) -> bool:
     """
     is_sentence = row.text.endswith(".") or bool(match_start(_REMARK, normalize_heading_text(row.text)))
     return row.reason in {"note", "total"} or (row.reason == "part" and is_sentence)
-
-
-def _is_tick_or_blank(text: str) -> bool:
-    return bool(TICK.fullmatch(text) or NO_TICK.fullmatch(text))
 
 
 def _is_short(text: str) -> bool:
