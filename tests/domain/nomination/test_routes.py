@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
@@ -56,14 +56,21 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
 
 
 @pytest.mark.slow
-@given(route=routes(), at=st.integers(0, 9), cause=st.sampled_from(HoldCause))
-def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cause):
+@pytest.mark.parametrize("cause", HoldCause)
+@settings(max_examples=25)
+@given(route=routes(), at=st.integers(0, 9))
+@example(route=(Station.APPRAISAL, Station.DECISION), at=2)
+def test_a_hold_blocks_what_would_award_or_propose_further(route, at, cause):
     case = forward(replace(build_nomination(), route=route))
     for _ in range(at):
         case = case if case.stage in CLOSED_STAGES else forward(case)
     if case.stage in CLOSED_STAGES:
         return
     held = replace(case, holds=(Hold("h1", cause, NOW, "a matter"),))
+    if cause is HoldCause.LEAD_LOST and case.stage is S.IN_SIGNING:
+        # The decision's final check stops such a case. A paper that is already signed must still be recorded.
+        assert forward(held).stage in {S.AWARDED, S.FORWARDED}
+        return
     for _ in range(10):
         try:
             held = forward(held)
