@@ -2,15 +2,20 @@
 
 import math
 import time
+from datetime import UTC, datetime
+from email.utils import parsedate_to_datetime
 from typing import Any, Self
 
 import httpx
 
 PATIENCE_SECONDS = 30
 """How long a request is retried after its first failure, while the service is unavailable or the connection breaks."""
+PAUSE_SECONDS = 1.0
 TIMEOUT_SECONDS = 90
 """Longer than the longest `wait` for events."""
 READING = frozenset({"GET", "HEAD"})
+PROXY_FAILURES = frozenset({502, 504})
+"""What a proxy answers for a service that is down. The request may have arrived all the same."""
 KEY = "Idempotency-Key"
 API = "/api/v1"
 
@@ -21,10 +26,11 @@ class Refused(Exception):
     """The service refused a request.
 
     `sentence` is the message for people. `code`, `facts`, `lists` and `next_steps` are machine-readable details.
+    After a `status` of 500 or more the act may have been done. Resending with idempotency key `key` is safe.
     """
 
-    def __init__(self, path: str, status: int, problem: Json) -> None:
-        self.status = status
+    def __init__(self, path: str, status: int, problem: Json, key: str = "") -> None:
+        self.status, self.key = status, key
         self.code = str(problem.get("code", "no_problem_document"))
         self.facts: Json = problem.get("facts", {})
         self.lists: Json = problem.get("lists", {})
@@ -47,6 +53,7 @@ class ServiceConnection:
     def __init__(self, address: str, *, transport: httpx.BaseTransport | None = None) -> None:
         self.address = address.rstrip("/")
         self._http = httpx.Client(base_url=self.address + API, timeout=TIMEOUT_SECONDS, transport=transport)
+        self._has_reached = False
 
     def __enter__(self) -> Self:
         return self
@@ -62,37 +69,50 @@ class ServiceConnection:
         return content_of(path, self.answer(method, path, **content))
 
     def answer(self, method: str, path: str, **content: Any) -> httpx.Response:
-        """Send a request and return the response, retrying while the status is 503.
+        """Send a request and return the response, retrying for `PATIENCE_SECONDS` while the service is unavailable.
 
-        After a broken connection, only reads and requests with an idempotency key are retried. If
-        no connection was ever made, it fails at once, since the URL may be wrong.
+        After a broken connection or a proxy's failure, only reads, uploads and requests with an idempotency key are
+        retried. If this client has never made a connection, it fails at once, since the URL may be wrong.
 
         Raises:
             NoAnswer: no response came in time.
         """
         key = content.get("headers", {}).get(KEY, "")
-        give_up_at, has_reached = math.inf, False
+        # A file is stored under its hash, so a second upload changes nothing.
+        is_repeatable = bool(key) or method.upper() in READING or "files" in content
+        give_up_at = math.inf
         while True:
             try:
                 answer = self._http.request(method, path, **content)
             except httpx.TransportError as error:
-                has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
-                may_repeat = has_reached and (key or method.upper() in READING)
-                if not may_repeat or time.monotonic() > give_up_at:
+                self._has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
+                if not (self._has_reached and is_repeatable) or time.monotonic() >= give_up_at:
                     raise NoAnswer(self.address, error, key) from error
-                pause = 1.0
+                pause = PAUSE_SECONDS
             else:
-                is_unavailable = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE
-                if not is_unavailable or time.monotonic() > give_up_at:
+                self._has_reached, status = True, answer.status_code
+                may_retry = status == httpx.codes.SERVICE_UNAVAILABLE or (is_repeatable and status in PROXY_FAILURES)
+                if not may_retry or time.monotonic() >= give_up_at:
                     return answer
-                has_reached, pause = True, float(answer.headers.get("retry-after", "1"))
-            give_up_at = min(give_up_at, time.monotonic() + PATIENCE_SECONDS)
-            time.sleep(pause)
+                pause = _parse_retry_after(answer.headers.get("retry-after", ""))
+            now = time.monotonic()
+            give_up_at = min(give_up_at, now + PATIENCE_SECONDS)
+            time.sleep(max(0, min(pause, give_up_at - now)))
+
+
+def _parse_retry_after(header: str) -> float:
+    """Return the seconds that `Retry-After` asks for, as a number or a date; the usual pause if it says neither."""
+    if header.isdecimal():
+        return float(header)
+    try:
+        return max(PAUSE_SECONDS, (parsedate_to_datetime(header) - datetime.now(UTC)).total_seconds())
+    except (ValueError, TypeError, OverflowError):
+        return PAUSE_SECONDS
 
 
 def content_of(path: str, answer: httpx.Response) -> Any:
     """Return a response's body as parsed JSON or as bytes; raise `Refused` for an error."""
     is_json = "json" in answer.headers.get("content-type", "")
     if not answer.is_success:
-        raise Refused(path, answer.status_code, answer.json() if is_json else {})
+        raise Refused(path, answer.status_code, answer.json() if is_json else {}, answer.request.headers.get(KEY, ""))
     return answer.json() if is_json and answer.content else answer.content

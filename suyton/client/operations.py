@@ -58,7 +58,9 @@ class Suyton(ServiceConnection, OperationGroups):
         body = {"login": login, "password": password, "name": "suyton.client", "days": days}
         with ServiceConnection(address) as connection:
             token = connection.send("POST", "/tokens", json=body)["token"]
-        return cls(address, token, language=language, job=job)
+        client = cls(address, token, language=language, job=job)
+        client._has_reached = True
+        return client
 
     def make_key(self, path: str) -> str:
         """Return the idempotency key for the next act sent to `path`. It never depends on a secret in the body."""

@@ -3,7 +3,8 @@
 import ast
 import inspect
 import json
-from datetime import date
+from datetime import UTC, date, datetime, timedelta
+from email.utils import format_datetime
 from types import SimpleNamespace
 
 import httpx
@@ -58,8 +59,12 @@ class Answers:
 
 
 @pytest.fixture(autouse=True)
-def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("suyton.client.connection.time.sleep", lambda seconds: None)
+def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """Give the client a clock that only its pauses advance, and return those."""
+    slept: list[float] = []
+    clock = SimpleNamespace(monotonic=lambda: sum(slept), sleep=slept.append)
+    monkeypatch.setattr("suyton.client.connection.time", clock)
+    return slept
 
 
 def later() -> httpx.Response:
@@ -88,7 +93,7 @@ def test_two_acts_have_two_keys():
 def test_a_client_that_never_connected_fails_at_once():
     answers = Answers(httpx.ConnectError)
     with answers.suyton() as suyton, pytest.raises(NoAnswer, match=r"https://suyton\.test"):
-        suyton.nominations.withdraw("a", reason="Nhầm")
+        suyton.send("GET", "/me")
 
 
 def test_a_refusal_has_its_code_its_facts_and_its_sentence():
@@ -171,3 +176,50 @@ def test_a_read_is_sent_again_after_a_broken_connection():
     page = httpx.Response(200, json={"items": [{"id": "a"}], "next_cursor": ""})
     with Answers(httpx.ReadError, httpx.ConnectError, page).suyton() as suyton:
         assert list(suyton.nominations.list()) == [{"id": "a"}]
+
+
+OUTAGES = pytest.mark.parametrize("outage", [httpx.ConnectError, httpx.Response(502), httpx.Response(504)])
+
+
+@OUTAGES
+def test_a_list_goes_on_after_a_restart_between_its_pages(outage):
+    first, last = {"items": [1], "next_cursor": "b"}, {"items": [2], "next_cursor": ""}
+    with Answers(httpx.Response(200, json=first), outage, outage, httpx.Response(200, json=last)).suyton() as suyton:
+        assert list(suyton.nominations.list()) == [1, 2]
+
+
+@OUTAGES
+def test_an_upload_goes_on_after_a_restart(outage):
+    with Answers(httpx.Response(200), outage, httpx.Response(201, json={"size": 1})).suyton() as suyton:
+        suyton.send("GET", "/me")
+        assert suyton.send("POST", "/documents", files={"file": ("a.txt", b"a")}) == {"size": 1}
+
+
+@OUTAGES
+def test_an_act_is_given_up_after_thirty_seconds_and_the_error_has_its_key(outage, pauses):
+    answers = Answers(*[outage] * 40)
+    with answers.suyton() as suyton, pytest.raises((NoAnswer, Refused)) as failed:
+        suyton.nominations.withdraw("a", reason="Nhầm")
+    assert {one.headers["idempotency-key"] for one in answers.asked} == {failed.value.key}
+    assert sum(pauses) == 30
+
+
+@pytest.mark.parametrize("outage", [httpx.ReadError, httpx.Response(502), httpx.Response(504)])
+def test_a_write_without_a_key_is_not_repeated_if_it_may_have_arrived(outage):
+    answers = Answers(httpx.Response(200), outage)
+    with answers.suyton() as suyton:
+        suyton.send("GET", "/me")
+        with pytest.raises((NoAnswer, Refused)):
+            suyton.send("POST", "/tokens", json={})
+    assert len(answers.asked) == 2
+
+
+@pytest.mark.parametrize(
+    ("asked", "pause"),
+    [("7", 7), ("3600", 30), (timedelta(hours=1), 30), (timedelta(hours=-1), 1), ("-5", 1), ("soon", 1)],
+)
+def test_retry_after_is_followed_in_both_forms_within_the_time_for_retries(asked, pause, pauses):
+    header = asked if isinstance(asked, str) else format_datetime(datetime.now(UTC) + asked, usegmt=True)
+    with Answers(httpx.Response(503, headers={"retry-after": header}), httpx.Response(200, json={})).suyton() as suyton:
+        suyton.nominations.withdraw("a", reason="Nhầm")
+    assert pauses == [pause]

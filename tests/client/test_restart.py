@@ -1,0 +1,61 @@
+"""A program goes on when a real server is stopped and another is started on its port."""
+
+import asyncio
+import socket
+import time
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
+from types import SimpleNamespace
+
+import pytest
+import uvicorn
+from fastapi import FastAPI
+
+from suyton.adapters.temporal.connection import connect
+from suyton.cli.api_server import ProductionServer
+from suyton.client import Suyton
+from tests.factories.databases import set_up_province
+from tests.fixtures.province import PASSWORD
+from tests.fixtures.service import NO_SERVER, application, build_test_settings
+
+pytestmark = pytest.mark.slow
+
+
+@asynccontextmanager
+async def serve_api(app: FastAPI, port: int = 0) -> AsyncIterator[int]:
+    with socket.create_server(("127.0.0.1", port)) as listening:
+        config = uvicorn.Config(app, lifespan="off", log_level="warning")
+        server = ProductionServer(config, app.state.container.close_streams)
+        running = asyncio.create_task(server.serve([listening]))
+        try:
+            yield listening.getsockname()[1]
+        finally:
+            server.should_exit = True
+            await running
+
+
+async def test_a_program_reads_and_acts_across_restarts(sqlite_database, tmp_path, monkeypatch):
+    set_up_province(sqlite_database)
+    temporal, loop = await connect(NO_SERVER, lazy=True), asyncio.get_running_loop()
+    async with AsyncExitStack() as server:
+
+        async def start(port: int = 0) -> int:
+            app = application(build_test_settings(tmp_path), sqlite_database, temporal)
+            return await server.enter_async_context(serve_api(app, port))
+
+        def start_while_the_client_waits(_: float) -> None:
+            asyncio.run_coroutine_threadsafe(start(port), loop).result()
+
+        port = await start()
+        clock = SimpleNamespace(monotonic=time.monotonic, sleep=start_while_the_client_waits)
+        monkeypatch.setattr("suyton.client.connection.time", clock)
+        with await asyncio.to_thread(Suyton.by_password, f"http://127.0.0.1:{port}", "quan-tri", PASSWORD) as suyton:
+            await server.aclose()
+            before = await asyncio.to_thread(suyton.send, "GET", "/events", params={"after": 0})
+
+            await server.aclose()
+            wanted = {"name": "Văn thư", "address": "https://vanthu.example.vn"}
+            headers = {"Idempotency-Key": suyton.make_key("/subscriptions")}
+            receipt = await asyncio.to_thread(suyton.send, "POST", "/subscriptions", json=wanted, headers=headers)
+    assert "reached" in before
+    assert sqlite_database.subscriptions.list_active_chains() == (receipt["chain"],)
