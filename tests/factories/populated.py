@@ -257,8 +257,8 @@ def _subscribed(there: Registrar) -> None:
     ):
         entry = placed.sealed.entry
         line = OrderedEntry(placed.place, entry.tag, entry.at, entry.chain)
-        for _ in range(10 if answer == "500" else 1):
-            subscription_store.record_failed_delivery(case.id, line, answer, there.now)
+        for days_ago in range(18 if answer == "500" else 0, -1, -2):
+            subscription_store.record_failed_delivery(case.id, line, answer, there.now - timedelta(days=days_ago))
 
 
 def _to_vote_by_item(there: Registrar) -> None:

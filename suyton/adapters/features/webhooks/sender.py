@@ -112,10 +112,12 @@ class HttpWebhookSender:
         due_retries = await run_in_threadpool(
             self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
         )
+        has_delivered = False
         for unsent in due_retries:
             answer = await self._deliver_and_record(receiver, unsent)
             if stop_reason := _find_reason_to_stop_sending(answer):
                 return stop_reason
+            has_delivered |= answer.is_accepted
         if receiver.subscription.stage is SubscriptionStage.UNPROVED:
             return SendResult.SOME if due_retries else SendResult.NOTHING
         new, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
@@ -127,10 +129,22 @@ class HttpWebhookSender:
             answer = await self._deliver_and_record(receiver, entry)
             if stop_reason := _find_reason_to_stop_sending(answer):
                 return stop_reason
+            has_delivered |= answer.is_accepted
             if not answer.is_accepted:
                 blocked_chains.add(entry.chain)
         await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new.reached)
+        if has_delivered:
+            return await self._retry_early(receiver)
         return SendResult.SOME if due_retries or new.lines else SendResult.NOTHING
+
+    async def _retry_early(self, receiver: Receiver) -> SendResult:
+        """Send what a receiver missed while it was unavailable. Stop at a failure, so as not to flood it."""
+        waiting = await run_in_threadpool(self._subscriptions.list_events_awaiting_receiver, receiver.subscription.id)
+        for unsent in waiting:
+            answer = await self._deliver_and_record(receiver, unsent)
+            if not answer.is_accepted:
+                return _find_reason_to_stop_sending(answer) or SendResult.SOME
+        return SendResult.SOME
 
     def _load_active_receiver(self, subscription_id: str) -> Receiver | None:
         """Load an open subscription, re-encrypting its signing keys so that old payload keys can be removed."""
@@ -174,7 +188,7 @@ class HttpWebhookSender:
         elif is_challenge:
             await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.PROVE, now)
         else:
-            await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place, now)
+            await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place)
         return answer
 
     async def _post_event(

@@ -126,7 +126,7 @@ class Subscriptions(Queries):
                 row.rests_until = None
                 theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
                 session.execute(theirs.values(tries=0, due_at=at))
-            replace_tasks(session, case.chain, ())
+            _derive_tasks(session, step.state, at)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def record_receiver_answer(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
@@ -138,6 +138,7 @@ class Subscriptions(Queries):
             step = record_key_proof_or_unsubscribe(row.state, act, at)
             row.state = step.state
             session.execute(_build_unsent_event_delete(subscription_id, 0))
+            _derive_tasks(session, step.state, at)
             append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def store_reencrypted_keys(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
@@ -165,6 +166,12 @@ class Subscriptions(Queries):
         )
         return self._list_as_dataclasses(Unsent, query)
 
+    def list_events_awaiting_receiver(self, subscription_id: str) -> tuple[Unsent, ...]:
+        """List the events that wait for a retry because the receiver was unavailable."""
+        row = UnsentEventRow
+        waiting = row.subscription_id == subscription_id, row.answer.in_(UNAVAILABLE_RESULTS), row.due_at.is_not(None)
+        return self._list_as_dataclasses(Unsent, select(row).where(*waiting).order_by(row.place))
+
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
         theirs = select(UnsentEventRow.chain, func.count()).where(UnsentEventRow.subscription_id == subscription_id)
@@ -182,34 +189,29 @@ class Subscriptions(Queries):
             page = fetch_page(session, query, (SortColumn(UnsentEventRow.place, int),), cursor, limit)
             return page.map_items(lambda row: from_row(row, Unsent))
 
-    def record_delivery(self, subscription_id: str, position: int, at: datetime) -> None:
-        """Record a delivery, and make events that failed because the receiver was unavailable due at once."""
-        unavailable = UnsentEventRow.answer.in_(UNAVAILABLE_RESULTS), UnsentEventRow.due_at > at
-        theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == subscription_id, *unavailable)
+    def record_delivery(self, subscription_id: str, position: int) -> None:
         with self._transactions.open_write_session() as session:
             session.execute(_build_unsent_event_delete(subscription_id, position))
-            session.execute(theirs.values(due_at=at))
             _advance_position(session, subscription_id, position)
 
     def record_failed_delivery(
         self, subscription_id: str, event: OrderedEntry, result: str, at: datetime, retry_after: timedelta = timedelta()
     ) -> None:
-        """Record a failed delivery, and schedule its retry.
+        """Record a failed delivery, and schedule its retry. An attempt before its time leaves the schedule as it is.
 
         Nothing is sent until ``retry_after`` has passed. After the last attempt, the administrators get a task.
         """
         retry_after = min(retry_after, MAX_RETRY_AFTER)
         with self._transactions.open_write_session() as session:
+            subscription = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             row = _get_or_add_unsent_event(session, subscription_id, event, at)
-            row.tries, row.answer = row.tries + 1, result
+            row.answer = result
             if retry_after:
-                session.get_one(SubscriptionRow, subscription_id).rests_until = at + retry_after
-            if row.tries > len(RETRY_DELAYS):
-                row.due_at = None
-                subscription = session.get_one(SubscriptionRow, subscription_id).state
-                replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at))
-            else:
-                row.due_at = at + max(RETRY_DELAYS[row.tries - 1] * _JITTER.uniform(1, 1.1), retry_after)
+                subscription.rests_until = at + retry_after
+            if row.due_at and row.due_at <= at:
+                row.tries += 1
+                row.due_at = _schedule_retry(row.tries, at, retry_after)
+            _derive_tasks(session, subscription.state, at)
             _advance_position(session, subscription_id, event.place)
 
     def queue_behind_failed_event(self, subscription_id: str, event: OrderedEntry, at: datetime) -> None:
@@ -221,6 +223,19 @@ class Subscriptions(Queries):
         """Advance the subscription to a position up to which nothing is left to send."""
         with self._transactions.open_write_session() as session:
             _advance_position(session, subscription_id, position)
+
+
+def _schedule_retry(tries: int, at: datetime, retry_after: timedelta) -> datetime | None:
+    if tries > len(RETRY_DELAYS):
+        return None
+    return at + max(RETRY_DELAYS[tries - 1] * _JITTER.uniform(1, 1.1), retry_after)
+
+
+def _derive_tasks(session: Session, subscription: Subscription, at: datetime) -> None:
+    """Give the administrators the task to resend while an open subscription has an event without attempts left."""
+    given_up = select(UnsentEventRow.place).filter_by(subscription_id=subscription.id, due_at=None)
+    is_needed = not subscription.is_closed and session.scalar(select(given_up.exists()))
+    replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at) if is_needed else ())
 
 
 def _get_or_add_unsent_event(

@@ -1,14 +1,20 @@
 """An administrator subscribes another system to events, through the API."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from suyton.adapters.persistence.history.order import OrderedEntry
+from suyton.domain.features.webhooks.model import SubscriptionAct
 from tests.api.callers import make_unique_key, read_problem
 from tests.fixtures.province import PASSWORD
 
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
+
+
+def fail_every_attempt(store, subscription_id: str, event: OrderedEntry) -> None:
+    for days_ago in range(18, -1, -2):
+        store.record_failed_delivery(subscription_id, event, "500", event.at - timedelta(days=days_ago))
 
 
 async def test_administrators_alone_manage_subscriptions(client_without_temporal, auditor, admin, sqlite_database):
@@ -53,8 +59,7 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_dat
     id_ = begun["chain"].partition(":")[2]
     here, subscription_store = f"/subscriptions/{id_}", sqlite_database.subscriptions
     lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
-    for _ in range(10):
-        subscription_store.record_failed_delivery(id_, lost, "500", now)
+    fail_every_attempt(subscription_store, id_, lost)
     subscription_store.queue_behind_failed_event(
         id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now
     )
@@ -71,6 +76,21 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_dat
     assert await admin.read_list("/tasks") == []
     due = subscription_store.list_events_due_for_retry(id_, datetime.now(UTC))
     assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"
+
+
+async def test_the_task_to_resend_lasts_as_long_as_an_event_waits_for_it(admin, sqlite_database):
+    id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
+    fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
+    (task,) = await admin.read_list("/tasks")
+    await admin.do(f"/subscriptions/{id_}/key", {})
+    assert await admin.read_list("/tasks") == [task]
+
+
+async def test_a_receiver_that_leaves_takes_the_task_to_resend_with_it(admin, sqlite_database):
+    id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
+    fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
+    store.record_receiver_answer(id_, SubscriptionAct.LEAVE, now)
+    assert await admin.read_list("/tasks") == []
 
 
 @pytest.mark.parametrize(("result", "told"), [("plain", "SUYTON_WEBHOOKS_INSIDE"), ("404", "HTTP 404")])

@@ -218,6 +218,33 @@ async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobo
     assert "whsk_" not in f"{signing_key}{subscription_store.get_subscription(case.id)}"
 
 
+async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_retries(sqlite_database, monkeypatch):
+    set_up_province(sqlite_database)
+    monkeypatch.setattr(subscriptions, "RETRY_DELAYS", (timedelta(hours=1),))
+    subscription_store, receiver, now = sqlite_database.subscriptions, Receiver(), datetime.now(UTC)
+    sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
+
+    async def send_events_of(unit_id: str) -> tuple[Unsent, ...]:
+        happens(sqlite_database, unit_id)
+        while await sender.send("s-early") is SendResult.SOME:
+            pass
+        return tuple(subscription_store.list_undelivered_events("s-early").items)
+
+    async with served(receiver.app) as url:
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        case = request.build_subscription("s-early", "bac-kan", now)
+        subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
+        receiver.learn(subscription_store.get_subscription(case.id))
+        receiver.mood = lambda event: 504 if "so-y-te" in event["case"] else 204
+        waiting = await send_events_of("so-y-te")
+        assert await send_events_of("ban-dan-toc") == waiting
+        assert [one.tries for one in waiting] == [1, 0]
+
+        receiver.mood = lambda event: 204
+        assert await send_events_of("so-tu-phap") == ()
+    receiver.check_order()
+
+
 async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     """Anybody may enter somebody else's URL."""
     subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
