@@ -109,6 +109,10 @@ class HttpWebhookSender:
             return SendResult.OVER
         if receiver.rests_until and datetime.now(UTC) < receiver.rests_until:
             return SendResult.NOTHING
+        return await self._send_due_and_new_events(receiver)
+
+    async def _send_due_and_new_events(self, receiver: Receiver) -> SendResult:
+        subscription_id = receiver.subscription.id
         due_retries = await run_in_threadpool(
             self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
         )
