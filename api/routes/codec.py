@@ -1,6 +1,7 @@
 """A Temporal codec server: decrypts protobuf ``Payloads``, sent as JSON, for auditors in the Temporal UI."""
 
 import json
+from collections.abc import Callable
 from dataclasses import MISSING, fields
 from typing import Any
 
@@ -64,7 +65,7 @@ class CodecCorsMiddleware:
 
 @router.post("/decode", name="decode")
 async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, container: AppContainer) -> Response:
-    """Decrypt the payloads and mask votes.
+    """Decrypt the payloads, mask votes, and log the reader of a disciplinary measure.
 
     A payload with a missing key or invalid JSON is returned unchanged, so that the rest can be
     read.
@@ -80,18 +81,31 @@ async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, co
     except (ParseError, ValueError) as error:
         raise RequestInvalid(payloads=str(error)) from error
     codec = container.client.data_converter.payload_codec
-    decrypted = Payloads(payloads=[await _decrypt_payload(codec, one) for one in encrypted.payloads])
+    disciplined: dict[str, str] = {}
+
+    def inspect_object(json_object: dict[str, Any]) -> dict[str, Any]:
+        match json_object:
+            case {"disciplines": [_, *_], "subject_id": str(subject_id), "unit_id": str(unit_id)}:  # a `SubjectRecord`
+                disciplined[subject_id] = unit_id
+        return _mask_vote_fields(json_object)
+
+    decrypted = Payloads(payloads=[await _decrypt_payload(codec, one, inspect_object) for one in encrypted.payloads])
+    for subject_id, unit_id in disciplined.items():
+        log_read = container.database.user_data.log_discipline_read
+        await run_in_threadpool(log_read, subject_id, unit_id, caller.actor, caller.at)
     return Response(MessageToJson(decrypted), media_type="application/json")
 
 
-async def _decrypt_payload(codec: PayloadCodec | None, encrypted: Payload) -> Payload:
+async def _decrypt_payload(
+    codec: PayloadCodec | None, encrypted: Payload, object_hook: Callable[[dict[str, Any]], object]
+) -> Payload:
     try:
         (decrypted,) = await codec.decode([encrypted]) if codec else [encrypted]
     except PayloadUnreadable:
         return encrypted
     if decrypted.metadata.get("encoding") == b"json/plain":
         try:
-            masked = json.loads(decrypted.data, object_hook=_mask_vote_fields)
+            masked = json.loads(decrypted.data, object_hook=object_hook)
             decrypted.data = json.dumps(masked, ensure_ascii=False).encode()
         except (ValueError, RecursionError):
             return encrypted

@@ -86,7 +86,7 @@ class FileAccess:
         uploads = self._database.uploads
         if uploads.was_uploaded_by(sha256, actor.account_id):
             return True
-        visibility = compute_visibility(self._queries, actor, at)
+        visibility = compute_visibility(self._queries, actor, at).unlogged
         chains = uploads.list_referring_chains(sha256)
         if visibility.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True

@@ -12,7 +12,6 @@ from datetime import UTC, date, datetime
 from functools import partial
 
 from api.services.annulled_votes import mark_annulled_results
-from suyton.adapters.persistence.accounts.personal import UserDataStore
 from suyton.adapters.persistence.case_queries import BallotView, CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.signing import SigningBatches
@@ -121,7 +120,7 @@ def compute_visibility(
     all_provinces = (get_provinces or queries.list_provinces)() if central else ()
     provinces = [one.id for one in all_provinces if central.intersection(one.province_level_scope_ids)]
     if central and len(provinces) == len(all_provinces):
-        return Visibility(everything=True)
+        return Visibility(everything=True, reader=(actor, at))
     units = {*actor.scopes(Role.UNIT_OFFICER, at)}
     led = [scope.partition("/") for role in BLOC_ROLES for scope in actor.scopes(role, at)]
     rounds = {build_round_id(bloc_id, int(year)) for bloc_id, _, year in led if year.isdecimal()}
@@ -132,7 +131,10 @@ def compute_visibility(
         units |= queries.list_unit_ids(provinces)
     agencies = actor.scopes(Role.AGENCY_OFFICER, at)
     sittings = {chain.removeprefix("sitting:") for chain in actor.list_sittings_as_stand_in(at)}
-    return Visibility(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces, sittings)))
+    unit_ids, round_ids, agency_ids, province_ids, sitting_ids = (
+        tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces, sittings)
+    )
+    return Visibility(False, unit_ids, round_ids, agency_ids, province_ids, sitting_ids, reader=(actor, at))
 
 
 def may_read_unit_data(visibility: Visibility, unit_id: str) -> bool:
@@ -314,16 +316,7 @@ def log_sensitive_record_read(database: Database, file: SubjectFile, actor: Acto
     """Log the read if the subject's record has a disciplinary measure and the reader is outside the subject's unit."""
     if holder_ids := {one.subject_id for one in file.facts if one.kind is FactKind.DISCIPLINE}:
         for subject_id in sorted({file.subject.id, *holder_ids}):  # a linked record may hold the measure
-            log_discipline_read(database.user_data, subject_id, file.subject.unit_id, actor, at)
-
-
-def log_discipline_read(readers: UserDataStore, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
-    """Log that the user saw a disciplinary measure, unless they are an officer of the subject's unit.
-
-    Only the user's own roles count for that exemption.
-    """
-    if not actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
-        readers.log_discipline_record_read(subject_id, actor.account_id, to_local_date(at))
+            database.user_data.log_discipline_read(subject_id, file.subject.unit_id, actor, at)
 
 
 def check_visible(allowed: bool, case_type: str, case_id: str) -> None:
@@ -356,7 +349,7 @@ def load_subject_record_and_log_read(
 def log_verdict_read(database: Database, record: SubjectRecord, actor: Actor, at: datetime) -> None:
     """Record the reader of a verdict on this record, if it could reveal a disciplinary measure."""
     if record.disciplines:
-        log_discipline_read(database.user_data, record.subject_id, record.unit_id, actor, at)
+        database.user_data.log_discipline_read(record.subject_id, record.unit_id, actor, at)
 
 
 def read_nominee_record(

@@ -98,7 +98,7 @@ def _pack_case_zip(
     )
     if key is None or not proofs:
         raise LogUnsigned()
-    entries = log.list_entries_with_positions([chain, *extra_chains])
+    entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
     content = build_case_history_paper(
         case.title,
         _list_cover_lines(container, reader, case),

@@ -33,7 +33,7 @@ from api.services.typed_proposals import (
     match_achievement,
     suggest_fix_for_all_caps_name,
 )
-from api.services.visibility import log_verdict_read, may_read_unit_data
+from api.services.visibility import may_read_unit_data
 from api.services.years import get_year_under_review
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -437,9 +437,7 @@ def _evaluate_row_eligibility(
         case = ctx.acts.opener.build_nomination_case(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:
         return ImportedProposal(candidature, summary)
-    records = ctx.database.subject_records
-    judgement = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility)
-    log_verdict_read(ctx.database, judgement.evidence.record, ctx.actor, ctx.now)
+    judgement = judge_eligibility_for_reader(ctx.database, case.nomination, case.rulebook, ctx.now, ctx.visibility)
     verdict = judgement.verdict
     if not candidature.ground_id and (
         ground_id := choose_ground(candidature, judgement.evidence.record, case.rulebook)

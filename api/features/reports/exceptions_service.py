@@ -21,7 +21,9 @@ def find_procedure_departures(
         raise NotAuthorised(act="read_exceptions", roles=", ".join(CENTRAL_ROLES))
     if not visibility.everything:  # leave out what the reader sees through a unit of another province
         unit_ids = tuple(sorted(database.case_queries.list_unit_ids(visibility.province_ids)))
-        visibility = Visibility(everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids)
+        visibility = Visibility(
+            everything=False, unit_ids=unit_ids, province_ids=visibility.province_ids, reader=visibility.reader
+        )
     return database.exceptions.find_procedure_departures(
         replace(filters, visible_to=visibility), kinds, load_legal_procedures()
     )

@@ -4,6 +4,7 @@ from collections.abc import Collection
 from datetime import date
 
 from api.features.reports.record_cursors import format_record_cursor, parse_record_cursor
+from api.services.visibility import log_verdict_read
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.transactions import Page
@@ -54,5 +55,7 @@ def list_prospects(
                 if limit and len(found) == limit:
                     return Page(tuple(found), format_record_cursor(number, record.subject_id))
                 found.append((record, prospect))
+                if visibility.reader and prospect.reveals_discipline:
+                    log_verdict_read(database, record, *visibility.reader)
             already_listed = 0
     return Page(tuple(found))

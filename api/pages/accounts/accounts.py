@@ -320,7 +320,8 @@ def download_own_data(ctx: SignedIn) -> Response:
 
 def _collect_own_personal_data(ctx: PageContext) -> dict[str, object]:
     database, account_id = ctx.container.database, ctx.actor.account_id
-    own_acts = partial(database.case_queries.list_audit_entries, HistoryFilter(account_id=account_id))
+    filters = HistoryFilter(account_id=account_id, visible_to=ctx.visibility.unredacted)
+    own_acts = partial(database.case_queries.list_audit_entries, filters)
     return {
         "person": database.people.get_person(account_id),
         "sessions": database.credentials.list_open_sessions(account_id, read_session_secret(ctx.request), ctx.now),

@@ -217,10 +217,9 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
         return ChosenCase(case, refusal=ctx.get_label("stage.office", case.stage))
     if act != of_nomination.PassAppraisal.act:
         return ChosenCase(case)
-    subject_records = ctx.container.database.subject_records
     try:
         rulebook = ctx.container.rulebooks.of(case)
-        judgement = judge_eligibility_for_reader(subject_records, case, rulebook, ctx.now, ctx.visibility)
+        judgement = judge_eligibility_for_reader(ctx.container.database, case, rulebook, ctx.now, ctx.visibility)
         request = of_nomination.PassAppraisal(ctx.actor, remark="–", judgement=judgement)
         request.apply_change(case, request.to_act("", ctx.now), rulebook)
     except DomainError as refusal:

@@ -240,9 +240,7 @@ def _count_eligibility_results(ctx: PageContext, case: Nomination) -> Mapping[An
     rulebook = find_case_rulebook(ctx, case)
     if rulebook is None:
         return None
-    judged = judge_eligibility_for_reader(
-        ctx.container.database.subject_records, case, rulebook, ctx.now, ctx.visibility
-    )
+    judged = judge_eligibility_for_reader(ctx.container.database, case, rulebook, ctx.now, ctx.visibility.unlogged)
     verdict = judged.verdict
     return Counter(one.answer for one in verdict.findings if one.ground_id in ("", verdict.ground_id))
 

@@ -9,7 +9,7 @@ from api.pages.nominations import proposal_facts
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.queries.allowances import AllowanceStatus, list_draft_allowances
 from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
-from api.services.visibility import log_verdict_read, may_read_unit_data
+from api.services.visibility import may_read_unit_data
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.errors import PrizeUncertain
 from suyton.domain.nomination.appraisal import Evidence, Judgement, judge_nomination_eligibility
@@ -78,13 +78,12 @@ def gather_award_requirements(
         if is_named and not candidature.subject_name:  # nobody is named yet, and the unit's own record does not count
             nobody = SubjectRecord("", candidature.subject_kind, "", candidature.unit_id)
             return case, judge_nomination_eligibility(case, Evidence(nobody), rulebook, ctx.now)
-        return case, judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+        return case, judge_eligibility_for_reader(ctx.container.database, case, rulebook, ctx.now, ctx.visibility)
 
     if candidature.ground_id not in {one.id for one in fitting}:
         claim = Claim(rule.id, candidature.year, candidature.kind, on=ctx.today)
         candidature = replace(candidature, ground_id=choose_ground_id(judge("")[1].evidence.record, claim, rulebook))
     case, judgement = judge(candidature.ground_id)
-    log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
     unworded = replace(case, merit="", is_school_year=rulebook.counts_school_years(candidature.kind, unit_kind))
     return AwardRequirements(
         candidature,

@@ -26,7 +26,7 @@ from api.services.queries.explanations import (
 from api.services.queries.pending_acts import drop_tasks_of_other_units, is_units_own_task
 from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
 from api.services.queries.summary_text import format_status
-from api.services.visibility import get_visible_nomination, log_verdict_read, may_read_unit_data
+from api.services.visibility import get_visible_nomination, may_read_unit_data
 from api.web.templating import build_case_url
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.audit import SealedEntry
@@ -115,7 +115,7 @@ class NominationView:
 
     @cached_property
     def audit_entries(self) -> tuple[SealedEntry, ...]:
-        return self._queries.list_chain_entries(self.nomination.chain, self._ctx.visibility)
+        return self._queries.list_chain_entries(self.nomination.chain, self._ctx.visibility.unlogged)
 
     @cached_property
     def dossier(self) -> DossierVersions:
@@ -252,12 +252,9 @@ class NominationView:
         if self.nomination.is_closed or not self.reads_record:
             return None
         ctx = self._ctx
-        subject_records = ctx.container.database.subject_records
-        judgement = judge_eligibility_for_reader(
-            subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
+        return judge_eligibility_for_reader(
+            ctx.container.database, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
-        log_verdict_read(ctx.container.database, judgement.evidence.record, ctx.actor, ctx.now)
-        return judgement
 
     @cached_property
     def eligibility(self) -> EligibilityShown | None:

@@ -4,6 +4,7 @@
 """
 
 from collections.abc import Callable
+from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 
@@ -38,6 +39,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.case_types import get_case_type_name
+from suyton.domain.errors import DomainError
+from suyton.domain.record.revealing import findings_reveal_discipline
 from suyton.domain.request import BaseRequest, Request
 from suyton.ports import Paperwork, Rulebooks
 
@@ -67,7 +70,7 @@ class Acts:
         wake_revocation_refresher: Callable[[], None],
     ) -> None:
         sender, check_text = ActSender(client, database, repairs), papers.renderer.check_printable
-        self._file_access = file_access
+        self._file_access, self._user_data = file_access, database.user_data
         self.opener = CaseOpener(sender, database, rulebooks, file_access, papers.office_of, check_text)
         self.signing = SigningActs(
             sender,
@@ -115,9 +118,18 @@ class Acts:
             request.procedure.check_proved(request.actor)
             request = request.with_input_hash()
             if case_type in WORKFLOW_CASE_TYPES:
-                return await self._workflows.send_act(SentAct(case_id, request, key))
+                return await self._send_to_workflow(case_type, case_id, key, request)
         await run_in_threadpool(self._file_access.check_may_attach, request.actor, request.attached_files)
         return await self._handlers_without_workflow[case_type](case_id, key, request)
+
+    async def _send_to_workflow(self, case_type: str, case_id: str, key: str, request: Request[Any]) -> Receipt:
+        try:
+            return await self._workflows.send_act(SentAct(case_id, request, key))
+        except DomainError as refusal:
+            if case_type == "nomination" and findings_reveal_discipline(refusal.facts.get("findings", "[]")):
+                log_read = self._user_data.log_discipline_read_in_case
+                await run_in_threadpool(log_read, f"nomination:{case_id}", request.actor, datetime.now(UTC))
+            raise
 
 
 def _in_thread(perform: Callable[[str, str, Any], Receipt]) -> DoAct:

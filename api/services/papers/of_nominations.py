@@ -4,7 +4,7 @@ from dataclasses import replace
 from enum import StrEnum
 
 from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_available
-from api.services.visibility import get_visible_nomination, log_discipline_read, may_read_unit_data, read_nominee_record
+from api.services.visibility import get_visible_nomination, may_read_unit_data, read_nominee_record
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.documents import DocumentKind
@@ -66,7 +66,7 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
     until = None if nomination.stage is NominationStage.RETURNED else at
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
-        log_discipline_read(sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at)
+        sources.readers.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
     granted = sources.case_queries.find_current_nominations(one.nomination_id for one in record.honours)
     return build_achievement_report(
         nomination,

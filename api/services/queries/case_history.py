@@ -67,8 +67,7 @@ def _load_confirmations(
     """Load the nominee's facts that are relevant to this case, and the audit entries that confirm them.
 
     A fact is relevant if the award needs it or its evidence is in the dossier. Entries after the case ended are
-    left out. So are disciplinary measures and holds: they are shown only on the nominee's record, where reads are
-    logged.
+    left out. So are disciplinary measures and holds: they are shown only on the nominee's record.
     """
     if case.destroyed_at:
         return {}, []
@@ -89,7 +88,7 @@ def _load_confirmations(
     entries = [
         one
         for subject_id in sorted({fact.subject_id for fact in facts.values()})
-        for one in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility)
+        for one in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility.unlogged)
         if one.entry.tag in _CONFIRMATION_TAGS
         and one.entry.facts.get("fact") in facts
         and not (case.is_closed and one.entry.at > case.stage_since)

@@ -82,6 +82,7 @@ def load_case_summaries(
     def summarise(case: Nomination) -> CaseSummary:
         reads_record = may_read_unit_data(visibility, case.record_unit_id)
         passed = find_valid_appraisal_entry(case, entries.get(case.chain, ())) if reads_record else None
+        queries.log_entries_shown(visibility, [passed] if passed else ())
         recipient = recipients.get((case.decision_id, case.id))
         later = [(one, recipients[one.id, case.id]) for one in changes if (one.id, case.id) in recipients]
         if recipient:

@@ -5,8 +5,9 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
-from api.services.visibility import may_read_unit_data, redact_holds_in_subject_record
+from api.services.visibility import log_verdict_read, may_read_unit_data, redact_holds_in_subject_record
 from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import (
@@ -26,7 +27,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
-from suyton.ports import Rulebooks, SubjectRecords
+from suyton.ports import Rulebooks
 from suyton.wording import Language, Wording
 
 IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
@@ -145,12 +146,14 @@ class EligibilityShown:
 
 
 def judge_eligibility_for_reader(
-    records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, visibility: Visibility
+    database: Database, nomination: Nomination, rulebook: Rulebook, at: datetime, visibility: Visibility
 ) -> Judgement:
-    """Judge eligibility from the subject's record as redacted for this reader."""
+    """Judge eligibility from the subject's record as redacted for this reader, who is logged if it has a measure."""
     if nomination.home_unit_id and not may_read_unit_data(visibility, nomination.home_unit_id):
         return judge_without_record(nomination, rulebook, at)
-    evidence = records.evidence(build_evidence_query(nomination), visibility.record_unit_ids)
+    evidence = database.subject_records.evidence(build_evidence_query(nomination), visibility.record_unit_ids)
+    if visibility.reader:
+        log_verdict_read(database, evidence.record, *visibility.reader)
     visible = replace(evidence, record=redact_holds_in_subject_record(evidence.record, visibility))
     if not visibility.can_read_whole_province(nomination.province_id):
         visible = replace(visible, namesake_awards=(), is_namesake_rewarded=False)

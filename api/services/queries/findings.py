@@ -3,7 +3,6 @@
 from collections.abc import Collection, Iterable
 
 from api.services.papers.sources import Reader
-from api.services.visibility import log_discipline_read
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.decision import Decision
 from suyton.domain.final_check.doubts import reveals_discipline
@@ -33,4 +32,4 @@ def _log_read_if_disciplinary(
     database: Database, reader: Reader, case: Nomination, findings: Iterable[Finding]
 ) -> None:
     if any(map(reveals_discipline, findings)):
-        log_discipline_read(database.user_data, case.honoured_id, case.record_unit_id, reader.actor, reader.at)
+        database.user_data.log_discipline_read(case.honoured_id, case.record_unit_id, reader.actor, reader.at)

@@ -11,6 +11,7 @@ from datetime import date
 from suyton.domain.record.award_names import index_awards_by_name, resolve_award_ids_by_index
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
+from suyton.domain.record.revealing import codes_reveal_discipline
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Condition, GeneralRuleId, Holding, Measure, SubjectKind
 
@@ -34,6 +35,10 @@ class Prospect:
     """The one fact about past years that is missing, if any."""
     to_come: tuple[Gap, ...] = ()
     """All facts that the award year must still bring."""
+
+    @property
+    def reveals_discipline(self) -> bool:
+        return any(map(codes_reveal_discipline, (self.used, self.lacking, *self.to_come)))
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,6 @@ from decimal import Decimal
 import pytest
 
 from api.features.reports.exceptions_service import find_procedure_departures
-from api.services.visibility import log_discipline_read
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.authority import Appointment, Role
@@ -74,7 +73,7 @@ def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(provi
     province.database.accounts.add_appointment(MEMBER, Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO, None, CHILD))
     readers = province.database.user_data
     for login in (CHILD, MEMBER, OUTSIDER):
-        log_discipline_read(readers, CHILD, CHILD, province.actor(login), province.now)
+        readers.log_discipline_read(CHILD, CHILD, province.actor(login), province.now)
     assert {account_id for _, account_id in readers.list_discipline_record_readers(CHILD)} == {MEMBER, OUTSIDER}
 
 

@@ -25,7 +25,7 @@ from suyton.adapters.persistence.cases.excesses import (
 from suyton.adapters.persistence.history.queries import (
     HistoryFilter,
     build_audit_filter_conditions,
-    build_entries_for_reader,
+    open_entry_reader,
 )
 from suyton.adapters.persistence.maintenance.actor_checks import find_parent_acts
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
@@ -199,12 +199,13 @@ class YearExceptions(Queries):
     def load_page(self, kind: ExceptionKind | None, cursor: str = "", limit: int = 50) -> Page[AuditException]:
         """Load the exceptions after ``cursor``; raise CursorInvalid if it is not one of this list."""
         after = cast(_SortKey, decode_cursor(cursor, _CURSOR_COLUMNS)) if cursor else (_NEVER, 0, "")
-        with self._transactions.open_read_session() as session:
+        with open_entry_reader(self._transactions, self._visibility) as reader:
+            session = reader.session
             found = (one for source in self._sources for one in source.list_newest(session, kind, after, limit + 1))
             rest = nlargest(limit + 1, (one for one in found if one.sort_key < after), key=lambda one: one.sort_key)
             page = rest[:limit]
             rows = session.scalars(select(EntryRow).where(EntryRow.id.in_({one.entry_id for one in page}))).all()
-            readable = build_entries_for_reader(session, self._visibility, rows)
+            readable = reader.build_entries(rows)
             entries = {row.id: entry for row, entry in zip(rows, readable, strict=True)}
             links = _read_undo_links(session, {row.chain for row in rows})
             items = [

@@ -10,10 +10,13 @@ from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.tasks import build_recipient_filter
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
+from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.personal import BookmarkRow, BulkActRow, DisciplineAccessLogRow, NoticesSeenRow
+from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Queries, require_found
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import IdempotencyKeyReused
 
 MAX_BOOKMARKS = 30
@@ -91,14 +94,29 @@ class UserDataStore(Queries):
 
     # --- who read a disciplinary record -----------------------------------------------------------
 
-    def log_discipline_record_read(self, subject_id: str, account_id: str, day: date) -> None:
-        """Record, once a day, that a user read the subject's disciplinary measures."""
-        read = {"subject_id": subject_id, "account_id": account_id, "day": day}
+    def log_discipline_read(self, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
+        """Log, once a day, that the user saw a subject's measure, unless they are an officer of the subject's unit.
+
+        Only the user's own roles count for that exemption.
+        """
+        if actor.with_own_roles_only().holds(Role.UNIT_OFFICER, unit_id, at):
+            return
+        read = {"subject_id": subject_id, "account_id": actor.account_id, "day": to_local_date(at)}
         with self._transactions.open_read_session() as session:
             if session.get(DisciplineAccessLogRow, read):
                 return
         with self._transactions.open_write_session() as session:
             insert_if_absent(session, DisciplineAccessLogRow, **read)
+
+    def log_discipline_read_in_case(self, chain: str, actor: Actor, at: datetime) -> None:
+        """Log that the user saw a measure in the audit chain of a subject, or in a nomination of it."""
+        case_type, _, id_ = chain.partition(":")
+        if case_type == "subject":
+            unit_id = self._find_first_value(select(SubjectRow.unit_id).filter_by(id=id_))
+            if unit_id is not None:  # or the record was erased, with its readers
+                self.log_discipline_read(id_, unit_id, actor, at)
+        elif case := self._find_first_value(select(NominationRow.state).where(NominationRow.id == id_)):
+            self.log_discipline_read(case.honoured_id, case.record_unit_id, actor, at)
 
     def list_discipline_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
         """List who read this subject's disciplinary measures, by day, latest first."""

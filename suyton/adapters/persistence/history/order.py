@@ -20,7 +20,7 @@ from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.history.queries import (
     HistoryFilter,
     build_audit_filter_conditions,
-    build_entries_for_reader,
+    open_entry_reader,
 )
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
@@ -197,7 +197,8 @@ class AuditLogOrder(Queries):
 
     def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""
-        with self._transactions.open_read_session() as session:
+        with open_entry_reader(self._transactions, visibility) as reader:
+            session = reader.session
             internal = PublicPositions.load_from_database(session).to_internal_position(position)
             query = (
                 select(EntryRow)
@@ -208,4 +209,4 @@ class AuditLogOrder(Queries):
                 )
             )
             row = require_found(session.scalar(query), "event", str(position))
-            return build_entries_for_reader(session, visibility, [row])[0]
+            return reader.build_entries([row])[0]

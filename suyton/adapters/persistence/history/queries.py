@@ -2,7 +2,8 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from sqlalchemy import (
@@ -25,6 +26,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
+from suyton.adapters.persistence.accounts.personal import UserDataStore
 from suyton.adapters.persistence.audit.log import build_receipt, chained_entry_from_row
 from suyton.adapters.persistence.history import verification as audit_verification
 from suyton.adapters.persistence.history.signatures import (
@@ -48,7 +50,7 @@ from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
-from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
+from suyton.adapters.persistence.transactions import Page, SortColumn, Transactions, fetch_page
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.case_types import CASE_TYPES
@@ -68,6 +70,7 @@ from suyton.domain.nomination.redaction import (
     remove_verdict_from_entry,
 )
 from suyton.domain.record.record import FactKind
+from suyton.domain.record.revealing import entry_reveals_discipline
 from suyton.domain.round.bloc_round import split_round_id
 from suyton.domain.units.organisation import Seat
 from suyton.ports import DocumentStore
@@ -145,10 +148,10 @@ class AuditQueries(DatedQueries):
         statement = select(EntryRow).where(*build_audit_filter_conditions(replace(filters, award_year=0)))
         years = _list_award_year_conditions(filters.award_year) if filters.award_year else ()
         order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
-        with self._transactions.open_read_session() as session:
-            page = fetch_page(session, statement, _IN_ORDER if filters.chain else order, cursor, limit, any_of=years)
-            visibility = filters.visible_to or EVERYTHING
-            return Page(build_entries_for_reader(session, visibility, page.items), page.next_cursor)
+        order_by = _IN_ORDER if filters.chain else order
+        with open_entry_reader(self._transactions, filters.visible_to or EVERYTHING) as reader:
+            page = fetch_page(reader.session, statement, order_by, cursor, limit, any_of=years)
+            return Page(reader.build_entries(page.items), page.next_cursor)
 
     def count_entries_by_tag(self, filters: HistoryFilter) -> Mapping[tuple[str, bool], int] | None:
         """Count matching entries by (tag, made on another's behalf); None if too many to count in a request."""
@@ -173,8 +176,12 @@ class AuditQueries(DatedQueries):
         query = select(EntryRow).where(EntryRow.chain == chain).order_by(EntryRow.sequence)
         if self.day is not None:
             query = query.where(EntryRow.at <= end_of_day(self.day))
-        with self._transactions.open_read_session() as session:
-            return build_entries_for_reader(session, visible_to, session.scalars(query))
+        with open_entry_reader(self._transactions, visible_to) as reader:
+            return reader.build_entries(reader.session.scalars(query))
+
+    def log_entries_shown(self, visibility: Visibility, entries: Iterable[Entry]) -> None:
+        """Log the reader of entries that were loaded without a visibility, if one reveals a disciplinary measure."""
+        _log_discipline_reads(self._transactions, visibility, entries)
 
     def map_entries_by_chain(self, chains: Collection[str], tags: Collection[str]) -> Mapping[str, Sequence[Entry]]:
         """Map these chains to their unredacted entries with these tags, in order."""
@@ -226,7 +233,35 @@ class AuditQueries(DatedQueries):
             yield from audit_verification.find_broken_links(session, documents, on_progress)
 
 
-def build_entries_for_reader(
+@dataclass(frozen=True)
+class EntryReader:
+    """Turns the rows of one read session into the entries that a reader is given."""
+
+    session: Session
+    visibility: Visibility
+    given: list[SealedEntry] = field(default_factory=list)
+
+    def build_entries(self, rows: Iterable[EntryRow]) -> tuple[SealedEntry, ...]:
+        entries = _build_entries_for_reader(self.session, self.visibility, rows)
+        self.given.extend(entries)
+        return entries
+
+
+@contextmanager
+def open_entry_reader(transactions: Transactions, visibility: Visibility) -> Iterator[EntryReader]:
+    """Open a read session for audit entries, and afterwards log the reader of any disciplinary measure in them."""
+    with transactions.open_read_session() as session:
+        yield (reader := EntryReader(session, visibility))
+    _log_discipline_reads(transactions, visibility, (one.entry for one in reader.given))
+
+
+def _log_discipline_reads(transactions: Transactions, visibility: Visibility, entries: Iterable[Entry]) -> None:
+    if visibility.reader:
+        for chain in sorted({one.chain for one in entries if entry_reveals_discipline(one)}):
+            UserDataStore(transactions).log_discipline_read_in_case(chain, *visibility.reader)
+
+
+def _build_entries_for_reader(
     session: Session, visibility: Visibility, rows: Iterable[EntryRow]
 ) -> tuple[SealedEntry, ...]:
     """Convert rows to entries redacted for the reader, adding causes and signers with a single extra query."""
@@ -280,7 +315,7 @@ def _redact_entries_for_reader(
             return redact_decision_entry(chained)
         is_central = visibility.everything or visibility.is_provincial_staff
         if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_central:
-            return redact_entry_for_other_units(chained)  # a unit reads it on the record, which logs its readers
+            return redact_entry_for_other_units(chained)  # a unit reads it on the record
         if row.noun != "nomination" or visibility.everything:
             return chained
         if row.unit_id not in visibility.unit_ids:

@@ -18,8 +18,8 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.history.order import LAST_POSITION, AuditLogOrder
-from suyton.adapters.persistence.history.queries import build_entries_for_reader
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.history.queries import open_entry_reader
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, CheckpointRow, EntryRow, TileRow
 from suyton.adapters.persistence.transactions import Queries, Transactions, take_advisory_lock
 from suyton.domain.audit import BrokenLink, PositionedEntry
@@ -176,16 +176,18 @@ class TransparencyLog(Queries):
             for one in self.list_entries_with_positions(chains, checkpoint.size)
         )
 
-    def list_entries_with_positions(self, chains: Collection[str], until: int = sys.maxsize) -> list[PositionedEntry]:
+    def list_entries_with_positions(
+        self, chains: Collection[str], until: int = sys.maxsize, visibility: Visibility = EVERYTHING
+    ) -> list[PositionedEntry]:
         query = (
             select(AuditPositionRow.place, EntryRow)
             .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
             .where(EntryRow.chain.in_(chains), AuditPositionRow.place <= until)
             .order_by(AuditPositionRow.place)
         )
-        with self._transactions.open_read_session() as session:
-            found = [(position, row) for position, row in session.execute(query) if position]
-            lines = build_entries_for_reader(session, EVERYTHING, [row for _, row in found])
+        with open_entry_reader(self._transactions, visibility) as reader:
+            found = [(position, row) for position, row in reader.session.execute(query) if position]
+            lines = reader.build_entries([row for _, row in found])
             return [PositionedEntry(position, one) for (position, _), one in zip(found, lines, strict=True)]
 
     def verify_inclusion_proof(self, proof: Proof) -> LoggedEntry:

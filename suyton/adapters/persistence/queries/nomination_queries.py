@@ -61,6 +61,18 @@ class Visibility:
     """Where the actor is provincial staff, if there are several provinces; their units are in ``unit_ids``."""
     sitting_ids: tuple[str, ...] = ()
     """The sittings at which the actor is a stand-in, who may open their nominations."""
+    reader: tuple[Actor, datetime] | None = field(default=None, compare=False, repr=False)
+    """Who reads, and when. They are logged if what is loaded for them reveals a disciplinary measure."""
+
+    @property
+    def unlogged(self) -> "Visibility":
+        """The same permissions, for loading what is not shown to the reader."""
+        return replace(self, reader=None)
+
+    @property
+    def unredacted(self) -> "Visibility":
+        """The same reader, for loading whole what the caller has found that they may have."""
+        return replace(self, everything=True)
 
     @property
     def is_provincial_staff(self) -> bool:

@@ -1,0 +1,149 @@
+"""Whoever is shown a disciplinary measure is logged as its reader, in whatever way they came to see it."""
+
+from datetime import UTC, date, datetime
+
+import httpx
+import pytest
+from google.protobuf.json_format import MessageToDict
+from sqlalchemy import delete
+from temporalio.api.common.v1 import Payloads
+
+from suyton.adapters.persistence.tables.personal import DisciplineAccessLogRow
+from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel
+from tests.api.callers import API, make_unique_key, read_problem, sign_in_client
+from tests.api.nominations.stages import UNIT, advance_nomination, create_nomination_at
+from tests.fixtures.province import get_this_year
+from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
+
+MEMBER, OFFICE, AUDITOR = "uy-vien-01", "so-noi-vu", "kiem-toan"
+
+
+def take_readers(database, subject_id: str) -> set[str]:
+    """Return the logged readers and forget them, since each is logged only once a day."""
+    found = {who for _, who in database.user_data.list_discipline_record_readers(subject_id)}
+    with database.engine.begin() as connection:
+        connection.execute(delete(DisciplineAccessLogRow).filter_by(subject_id=subject_id))
+    return found
+
+
+def record_facts(database, subject_id: str, *facts) -> None:
+    office, now = database.accounts.get_actor(OFFICE), datetime.now(UTC)
+    for fact in facts:
+        id_ = make_unique_key()
+        database.subject_records.declare(subject_id, id_, fact, None, office, f"d{id_}", now)
+        database.subject_records.confirm(subject_id, id_, office, f"c{id_}", now)
+
+
+async def propose_person(client, stage: str):
+    person = {"subject_name": "Hà Văn Kỷ", "subject_id": f"ky-{make_unique_key()[:8]}", "post": "Chuyên viên"}
+    return await create_nomination_at(client, stage, subject_kind="individual", honorific="mr", **person)
+
+
+@pytest.fixture(scope="module")
+async def awarded(service):
+    """Award a person whose unit declared a measure after the appraisal, and return the names that URLs need."""
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
+        case, unit = await propose_person(client, "in_signing"), await sign_in_client(client, UNIT)
+        id_, subject = case["id"], case["subject_id"]
+        measure = {"kind": "discipline", "content": {"level": "demotion", "since": f"{get_this_year() - 1}-06-01"}}
+        await unit.do(f"/subjects/{subject}/facts", measure | {"evidence": await unit.hand_in("other")}, 201)
+        await advance_nomination(client, id_, "awarded")
+        office = await sign_in_client(client, OFFICE)
+        events = (await office.read("/events", after=0, case=f"nomination:{id_}"))["items"]
+        facts = (await office.read("/events", after=0, case=f"subject:{subject}", type="declared"))["items"]
+    places = {"proposal": events[0]["place"], "award": events[-1]["place"], "fact": facts[-1]["place"]}
+    return {"case": id_, "subject": subject, "year": case["year"], **places}
+
+
+async def test_histories_events_exceptions_and_exports_log_their_reader(anonymous_client, service, awarded):
+    await sign_in(anonymous_client, MEMBER)
+    unlogged = []
+    for url in (
+        "/nominations/{case}/history",
+        "/history?chain=subject:{subject}",
+        "/history.csv?chain=subject:{subject}",
+        "/exceptions?year={year}",
+        "/exceptions.csv?year={year}",
+        "/exceptions.xlsx?year={year}",
+        API + "/nominations/{case}/history",
+        API + "/nominations/{case}/case-file",
+        API + "/history?nomination_id={case}",
+        API + "/history?chain=subject:{subject}",
+        API + "/events/{award}",
+        API + "/events/{fact}",
+        API + "/exceptions?year={year}",
+    ):
+        take_readers(service.database, awarded["subject"])
+        assert (await anonymous_client.get(url.format_map(awarded))).status_code == 200, url
+        if take_readers(service.database, awarded["subject"]) != {MEMBER}:
+            unlogged.append(url)
+    assert unlogged == []
+    assert "demotion" in (await anonymous_client.get(f"{API}/events/{awarded['award']}")).text
+
+
+@pytest.mark.parametrize(
+    ("login", "url"),
+    [
+        (MEMBER, API + "/events/{proposal}"),
+        (MEMBER, API + "/events?after=0&nomination_id={case}"),
+        (MEMBER, "/nominations/{case}"),
+        (UNIT, API + "/nominations/{case}/history"),
+    ],
+)
+async def test_whoever_is_shown_no_measure_is_not_logged(anonymous_client, service, awarded, login, url):
+    await sign_in(anonymous_client, login)
+    take_readers(service.database, awarded["subject"])
+    answer = await anonymous_client.get(url.format_map(awarded))
+    assert (answer.status_code, take_readers(service.database, awarded["subject"])) == (200, set())
+
+
+async def test_a_refusal_that_names_a_measure_logs_its_reader(anonymous_client, service):
+    case, office = (
+        await propose_person(anonymous_client, "in_appraisal"),
+        await sign_in_client(anonymous_client, OFFICE),
+    )
+    record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
+    assert (
+        read_problem(await office.act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1] == "not_eligible"
+    )
+    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+
+    await sign_in(anonymous_client, OFFICE)
+    await anonymous_client.get("/many", params={"act": "pass_appraisal", "nomination_id": case["id"]})
+    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+
+
+async def test_a_summary_that_asks_about_the_time_after_a_measure_logs_its_reader(anonymous_client, service):
+    case = await propose_person(anonymous_client, "in_appraisal")
+    measure = Discipline("warning", date(case["year"] - 1, 7, 1), date(case["year"], 1, 1))
+    record_facts(service.database, case["subject_id"], measure)
+    await advance_nomination(anonymous_client, case["id"], "awarded")
+    take_readers(service.database, case["subject_id"])
+    await sign_in(anonymous_client, MEMBER)
+    assert "kỷ luật" in (await anonymous_client.get(f"/nominations/{case['id']}")).text
+    assert take_readers(service.database, case["subject_id"]) == {MEMBER}
+
+
+async def test_a_suggestion_that_rests_on_a_year_with_a_measure_logs_its_reader(
+    client_without_temporal, sqlite_database
+):
+    facts = [Rating(year, RatingLevel.EXCELLENT) for year in (2024, 2025)]
+    facts += [Honour("excellent_labour_collective", year) for year in (2024, 2025)]
+    facts += [Discipline("warning", date(2023, 8, 1), date(2024, 2, 1))]
+    record_facts(sqlite_database, UNIT, *facts)
+    member = await sign_in_client(client_without_temporal, MEMBER)
+    assert "discipline" in str(await member.read_list("/prospects", unit_id=UNIT, year=2025))
+    assert take_readers(sqlite_database, UNIT) == {MEMBER}
+
+
+async def test_a_record_in_a_temporal_payload_logs_the_auditor(client_without_temporal, sqlite_database, dev_server):
+    record_facts(sqlite_database, UNIT, Discipline("warning", date(2023, 8, 1), None))
+    (payload,) = dev_server.client.data_converter.payload_converter.to_payloads(
+        [{"record": sqlite_database.subject_records.record(UNIT)}]
+    )
+    auditor = await sign_in_client(client_without_temporal, AUDITOR)
+    body = MessageToDict(Payloads(payloads=[payload]))
+    assert (await client_without_temporal.post("/codec/decode", json=body, headers=auditor.headers)).is_success
+    assert take_readers(sqlite_database, UNIT) == {AUDITOR}
