@@ -32,15 +32,24 @@ done
 if [ $# -gt 0 ]; then
     add_setting SUYTON_PUBLIC_URL "$1"
     [ "$(read_setting SUYTON_PUBLIC_URL)" = "$1" ] || echo "SUYTON_PUBLIC_URL is set already; change it in .env." >&2
+elif ! has_setting SUYTON_PUBLIC_URL; then
+    echo "Warning: without a public URL, sealed decisions will say http://127.0.0.1:8080/verify/… for good," \
+        "and links in e-mails will not work. Unless this is a trial, run: $0 https://YOUR-HOST" >&2
 fi
 
 backups=$(read_setting BACKUP_DIR | sed "s|^~|$HOME|")
+backups=${backups:-backups}
 for folder in config config/trust config/trust/roots config/trust/intermediates config/trust/crls signing-keys; do
     add_folder $folder
 done
-add_folder "${backups:-backups}"
-# Docker creates a missing folder for root. One that holds files may be somebody else's.
-[ -n "$(ls -A "${backups:-backups}")" ] || chown 10001 "${backups:-backups}"
+add_folder "$backups"
+# A new disk, or a folder that Docker has created, is root's. One that holds files may be somebody else's.
+if ! ls -A "$backups" | grep -qvx lost+found; then
+    chown 10001 "$backups"
+elif [ -z "$(find -H "$backups" -prune -user 10001)" ]; then
+    echo "Warning: $backups holds files and belongs to another user. Backups fail unless user 10001 can write there." \
+        "Set BACKUP_DIR to a new folder and run this again, or run: chown 10001 $backups" >&2
+fi
 
 # New keys could not decrypt the cases of an installation that has lost its own.
 if ! has_setting SUYTON_PAYLOAD_KEYS_FILE; then

@@ -20,6 +20,7 @@ from typing import Self
 import click
 from sqlalchemy.exc import SQLAlchemyError
 
+from suyton.adapters.container_mounts import check_folder_outlives_container
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence.database import Database
@@ -133,6 +134,7 @@ def write_backup_folder(
     stores: Stores, folder: Path, suffix: str = "", *, must_be_sound: bool = False
 ) -> tuple[Path, tuple[str, ...]]:
     """Copy the databases and documents; return the new folder and the hashes of damaged documents."""
+    check_folder_outlives_container(folder)
     while (backup_dir := folder / f"{datetime.now(UTC):{NAME_FORMAT}}{suffix}").exists():
         time.sleep(0.1)
     unfinished = backup_dir.with_suffix(UNFINISHED)

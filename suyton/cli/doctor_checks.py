@@ -36,6 +36,7 @@ from suyton.cli.rules import list_rule_faults
 from suyton.cli.service_settings import read_running_service_settings, read_service_settings
 from suyton.demo.province import choose_demo_overlay, find_demo_province_id
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.issue import build_verification_url
 from suyton.process import CannotStart
 from suyton.settings import Settings, to_env_var_name
 from suyton.transparency.configured import load_log_key_and_witnesses
@@ -92,6 +93,7 @@ class ServiceChecks(ExitStack):
             "database": self._check_database,
             "payload_keys": self._check_payload_keys,
             **({} if self._is_embedded else {"files": self._check_folders_and_log_key}),  # `serve` creates them
+            **({} if self._is_embedded else {"public_url": self._check_public_url}),
             "temporal": self._check_temporal,
             "disk": lambda: self._describe_problems(self._build_health().check_disk_space()),
             "rules": self._check_rules,
@@ -155,9 +157,13 @@ class ServiceChecks(ExitStack):
     def _check_payload_keys(self) -> Iterator[Diagnosis]:
         settings = self._read_settings()
         keys, file = read_payload_keys(settings), settings.payload_keys_file
-        if keys and file and list_unpromoted_key_ids(file):
+        if not keys and self._is_embedded:
+            yield _build_diagnosis(Severity.OK, "demo_unencrypted")
+        elif not keys:
+            yield _build_diagnosis(Severity.WARNING, "unencrypted")
+        elif file and list_unpromoted_key_ids(file):
             yield _build_diagnosis(Severity.WARNING, "key_unpromoted", file=file)
-        elif keys and len(keys.keys) > 1:
+        elif len(keys.keys) > 1:
             yield _build_diagnosis(Severity.OK, "older_keys")
 
     def _check_folders_and_log_key(self) -> Iterator[Diagnosis]:
@@ -166,6 +172,13 @@ class ServiceChecks(ExitStack):
             if (folder := getattr(settings, name)) and not folder.is_dir():
                 yield _build_diagnosis(Severity.WARNING, "folder_missing", setting=to_env_var_name(name), folder=folder)
         load_log_key_and_witnesses(settings)
+
+    def _check_public_url(self) -> Iterator[Diagnosis]:
+        url = self._read_settings().public_url
+        severity, key = (
+            (Severity.WARNING, "no_public_url") if url == Settings.public_url else (Severity.OK, "printed_url")
+        )
+        yield _build_diagnosis(severity, key, url=build_verification_url(url, "…"))
 
     def _check_temporal(self) -> Iterator[Diagnosis]:
         problems, seconds = self._get_temporal_problems(), WORKER_POLLS_WITHIN.seconds

@@ -1,4 +1,4 @@
-"""docker-compose.yml is what the Compose Specification allows, and sets only real settings."""
+"""The Compose files are what the Compose Specification allows, and set only real settings."""
 
 import json
 import re
@@ -9,13 +9,16 @@ from dataclasses import fields
 from ipaddress import ip_network
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import jsonschema
 import pytest
 import yaml
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
+from suyton.__main__ import run
 from suyton.cli.temporal_download import find_or_download_temporal_cli
+from suyton.cli.temporal_server import WEB_UI_PORT
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES
 from suyton.settings import Settings, to_env_var_name
 from tests.architecture.environment import SETTINGS
@@ -246,9 +249,65 @@ def test_temporal_refuses_an_id_that_its_tables_cannot_hold():
 
 
 def test_backups_reach_a_folder_of_the_host():
-    assert "./backups:/backups" in map(fill, compose()["services"]["backup"]["volumes"])
+    """In the short syntax, a BACKUP_DIR without `./` would name a volume."""
+    mount = compose()["services"]["backup"]["volumes"][-1]
+    assert (mount["type"], fill(mount["source"]), mount["target"]) == ("bind", "./backups", "/backups")
 
 
 @pytest.mark.parametrize("service", ["migrate", "temporal-tables"])
 def test_a_wrong_password_ends_the_start(service):
     assert compose()["services"][service].get("restart", "no") == "no"
+
+
+def test_each_missing_setting_names_the_script():
+    assert set(re.findall(r"\$\{\w+:?\?([^}]*)\}", COMPOSE)) == {"Run deploy/compose-setup.sh first"}
+
+
+def test_the_health_check_of_the_api_allows_for_its_start():
+    assert compose()["services"]["api"]["healthcheck"]["start_period"] == "5m"
+
+
+def test_the_readme_gives_the_script_a_public_url():
+    assert re.findall(r"compose-setup\.sh( https://)?", (HOME / "README.md").read_text("utf-8")) == [" https://"]
+
+
+@pytest.mark.parametrize(("days", "change"), [(None, "create"), (3, "update"), (30, None), (90, None)])
+def test_the_namespace_keeps_closed_runs_for_at_least_thirty_days(tmp_path, days, change):
+    service = compose()["services"]["temporal-namespace"]
+    described = json.dumps({"config": {"workflowExecutionRetentionTtl": f"{(days or 0) * 86400}s"}}, indent=2)
+    describe = f"echo '{described}'" if days else "false"
+    stand_in = f'temporal() {{ if [ "$3" = describe ]; then {describe}; else echo "$*" >> changes; fi; }}\n'
+    (changes := tmp_path / "changes").touch()
+    script = stand_in + service["command"][0].replace("$$", "$")
+    subprocess.run([*service["entrypoint"], script], env={"NAME": "awards"}, cwd=tmp_path, check=True)
+    assert changes.read_text() == (f"operator namespace {change} -n awards --retention 720h\n" if change else "")
+
+
+def demonstration() -> Any:
+    return yaml.safe_load((HOME / "docker-compose.demo.yml").read_text("utf-8"))
+
+
+def test_the_demonstration_needs_no_settings_and_is_a_project_apart_from_production():
+    file = demonstration()
+    assert file.pop("name") == "suyton-demo"  # our copy of the schema is older than this key
+    jsonschema.Draft201909Validator(SCHEMA).validate(file)
+    assert "$" not in str(file)
+
+
+@pytest.mark.slow
+def test_the_demonstration_publishes_the_ports_of_its_links_on_the_loopback_address_only(monkeypatch):
+    (service,) = demonstration()["services"].values()
+    monkeypatch.setattr("suyton.cli.serve.run_embedded_service", serve := Mock(return_value=0))
+    assert run(service["command"], {}) == 0
+    (options,) = serve.call_args.args
+    assert (options.host, options.temporal_ui_host) == ("0.0.0.0", "0.0.0.0")
+    assert options.base_url == "http://127.0.0.1:8080"
+    assert service["ports"] == [f"127.0.0.1:{port}:{port}" for port in (options.port, WEB_UI_PORT)]
+
+
+def test_only_the_image_of_the_demonstration_has_temporal_and_it_is_the_version_of_production():
+    (service,) = demonstration()["services"].values()
+    *_, demo, default = (HOME / "Dockerfile").read_text("utf-8").split("\nFROM ")
+    assert demo.startswith(f"service AS {service['build']['target']}\n")
+    assert f"--from={compose()['services']['temporal-cli']['image']} " in demo
+    assert default == "service\n"

@@ -7,12 +7,14 @@ from pathlib import Path
 
 import pytest
 
+from suyton.settings import Settings
+
 SCRIPT = Path(__file__).parents[2] / "deploy/compose-setup.sh"
 URL = "https://thidua.example.vn"
 STAND_INS = {
     "docker": 'case "$*" in *"api payload-keys new /new/payload.keys") echo $$ > config/payload.keys;; *) exit 1;; esac',
     "install": 'if [ "$1" = -d ]; then shift 3; set -- -d "$@"; fi; PATH=${PATH#*:} exec install "$@"',
-    "chown": "",
+    "chown": 'echo "$@" >> chowned',
 }
 
 
@@ -69,3 +71,18 @@ def test_lost_secrets_are_not_replaced_by_new_ones(checkout, lost):
 def test_an_argument_that_is_no_url_changes_nothing(checkout):
     assert set_up(checkout, "--help").returncode == 2
     assert not (checkout / ".env").exists()
+
+
+def test_without_a_public_url_it_says_what_decisions_will_print(checkout):
+    first = set_up(checkout)
+    assert (first.returncode, f"{Settings.public_url}/verify/" in first.stderr) == (0, True)
+    assert ["/verify/" in set_up(checkout, *arguments).stderr for arguments in ([URL], [])] == [False, False]
+
+
+@pytest.mark.parametrize(("content", "is_taken"), [("lost+found", True), ("photos", False)])
+def test_a_new_disk_is_prepared_for_backups_and_a_folder_of_somebody_else_is_reported(checkout, content, is_taken):
+    (checkout / "disk" / content).mkdir(parents=True)
+    (checkout / ".env").write_text("BACKUP_DIR=disk\n")
+    done = set_up(checkout, URL)
+    assert (done.returncode, "10001 disk\n" in (checkout / "chowned").read_text()) == (0, is_taken)
+    assert ("chown 10001 disk" in done.stderr) is not is_taken

@@ -188,3 +188,33 @@ def test_the_backup_before_an_upgrade_is_recorded(home, tmp_path):
         back_up(home, tmp_path / "backups")
         database.migrate()
         assert database.jobs.find_last_backup_time() is not None
+
+
+@pytest.fixture
+def container(tmp_path, monkeypatch):
+    """Stand in for a container of our image, with the documents' volume and two folders of the host."""
+    mounts = {"/": "overlay", f"{tmp_path}/volume": "ext4", f"{tmp_path}/shm": "tmpfs"}
+    mounts |= {f"{tmp_path}/backups": "ext4", f"{tmp_path}/volume/sao\\040lưu": "nfs"}
+    (table := tmp_path / "mounts").write_text("".join(f"disk {at} {kind} rw 0 0\n" for at, kind in mounts.items()))
+    monkeypatch.setattr("suyton.adapters.container_mounts.MOUNT_TABLE", table)
+    monkeypatch.setenv("CONTAINER_OWN_MOUNTS", f"/ {tmp_path}/volume")
+    (tmp_path / "volume").mkdir()
+    monkeypatch.chdir(tmp_path / "volume")
+
+
+@pytest.mark.parametrize("folder", ["backups", "../other", "../backups-2", "../backups/../other", "../shm/backups"])
+def test_a_backup_that_would_stay_in_the_container_is_refused(home, container, capsys, folder):
+    assert run(["backup", folder, "--var", str(home)]) == 2
+    assert ("/backups" in capsys.readouterr().err, Path(folder).exists()) == (True, False)
+
+
+@pytest.mark.parametrize("folder", ["../backups", "../backups/new/weekly", "sao lưu"])
+def test_a_container_backs_up_to_any_folder_of_the_host(home, container, folder):
+    assert back_up(home, Path(folder))
+
+
+def test_a_restore_does_not_leave_the_replaced_data_in_the_container(home, tmp_path, container):
+    taken = back_up(home, tmp_path / "backups")
+    note(home / "suyton.db", "after")
+    assert run(["restore", str(taken), "--yes", "--save-to", "saved", "--var", str(home)]) == 2
+    assert said(home / "suyton.db") == ["before", "after"]

@@ -225,3 +225,14 @@ def test_a_worker_with_a_problem_may_have_just_been_stopped(doctor, production, 
     _, printed = doctor(**production)
     assert "    Temporal lists a stopped worker for up to 90 seconds." in printed
     assert "    1@old" in printed
+
+
+def test_unencrypted_payloads_and_a_missing_public_url_are_warnings_in_production_only(doctor, production, monkeypatch):
+    monkeypatch.setattr("suyton.cli.doctor_checks._fetch_readiness_problems", Mock(return_value={}))
+    assert f"{production['SUYTON_PUBLIC_URL']}/verify/" in find_line(doctor(**production)[1], "✓ Public URL")
+    del production["SUYTON_PUBLIC_URL"]
+    _, printed = doctor(**production)
+    assert "http://127.0.0.1:8080/verify/" in find_line(printed, "! Public URL")
+    assert "not encrypted" in find_line(printed, "! Payload keys")
+    _, printed = doctor()
+    assert ("not encrypted" in find_line(printed, "✓ Payload keys"), "Public URL" in printed) == (True, False)

@@ -109,6 +109,19 @@ async def test_a_temporal_server_that_has_started_takes_requests_with_ids_that_f
         await temporal.stop()
 
 
+@pytest.mark.parametrize("more", [(), ("--temporal-ui-host", "localhost")])
+def test_temporal_keeps_closed_runs_for_thirty_days_and_its_web_ui_listens_where_it_is_told(service, tmp_path, more):
+    process = start_serving(service, "serve", tmp_path / "var", find_free_port(), "--empty", *more)
+    try:
+        page = wait_for_output(service, "serve", r"Temporal +(http://\S+)")
+        namespace = httpx.get(f"{page}/api/v1/namespaces/default", timeout=20).json()
+    finally:
+        process.terminate()  # a killed service would leave its Temporal running
+        process.wait(20)
+    assert page.startswith("http://localhost:" if more else "http://127.0.0.1:")
+    assert namespace["config"]["workflowExecutionRetentionTtl"] == f"{30 * 86400}s"
+
+
 def test_two_services_that_start_at_once_take_two_ports():
     """Else the slower one would speak to the other's server."""
     with reserve_port(0) as one:
