@@ -1,6 +1,6 @@
 """A nomination's summary: what its page shows, from the same queries, as JSON."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import date
 from functools import partial
 
@@ -13,6 +13,7 @@ from api.schemas.nomination_summary import (
     DecisionChange,
     DecisionSummary,
     HistoryStep,
+    NominationOverview,
     NominationSummary,
     VoteSummary,
 )
@@ -22,7 +23,11 @@ from api.services.queries.actor_text import ActorFormatter
 from api.services.queries.case_history import load_case_history
 from api.services.queries.case_summaries import find_readable_round, load_summaries_for_today
 from api.services.queries.display_names import DisplayNames
-from api.services.queries.explanations import DeadlineSources, list_nomination_and_parent_tasks
+from api.services.queries.explanations import (
+    DeadlineSources,
+    list_nomination_and_parent_tasks,
+    map_nomination_and_parent_tasks,
+)
 from api.services.queries.pending_acts import drop_tasks_of_other_units, group_pending_tasks
 from api.services.visibility import get_visible_nomination
 from api.web.auth.identity import Caller, SignedIn, get_request_language
@@ -35,10 +40,12 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.decision.issue import PaperStage
 from suyton.domain.nomination.explanation import forecast_decision
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import AwardGrant, CaseSummary, VoteResult
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.rules.terms import Station
+from suyton.domain.task import Task
 from suyton.domain.undo_links import UndoLinks
 from suyton.wording import Language
 
@@ -67,6 +74,69 @@ def get_nomination_summary(
     return SummaryBuilder(container, caller, visibility, get_request_language(request), nomination_id).build()
 
 
+def build_overviews(
+    container: Container, caller: Caller, visibility: Visibility, language: Language, cases: Sequence[Nomination]
+) -> list[NominationOverview]:
+    """Build the rows of the short list from redacted nominations, with as many queries for many as for one."""
+    awaited = AwaitedActions(container, caller, visibility, language)
+    tasks = map_nomination_and_parent_tasks(container.case_queries, cases, visibility)
+    awaited.deadline_sources.find_clauses_for_tasks(
+        {task for some in tasks.values() for task in some}
+    )  # fills its cache
+    return [
+        NominationOverview(
+            id=case.id,
+            nominee=case.honoured_name,
+            unit_id=case.unit_id,
+            nominated_by=case.unit_name,
+            award_id=case.award_id,
+            award_name=container.wording.get_label(language, "award", case.award_id),
+            year=case.year,
+            stage=case.stage,
+            stage_since=case.stage_since,
+            is_closed=case.is_closed,
+            waiting_for=awaited.list_actions(case, tasks[case.chain]),
+        )
+        for case in cases
+    ]
+
+
+class AwaitedActions:
+    """Tells one reader who must act on a nomination."""
+
+    def __init__(self, container: Container, caller: Caller, visibility: Visibility, language: Language) -> None:
+        self._caller, self._visibility, self._wording, self._language = caller, visibility, container.wording, language
+        self._label = partial(container.wording.get_label, language)
+        self.deadline_sources = DeadlineSources(container.case_queries, container.rulebooks)
+        self.names = DisplayNames(
+            container.case_queries, container.database.accounts, caller.today_in_vietnam, partial(self._label, "role")
+        )
+
+    def list_actions(self, case: Nomination, tasks: Sequence[Task]) -> tuple[AwaitedAction, ...]:
+        return *self._list_visible_tasks(case, tasks), *self._outline_hidden_tasks(case)
+
+    def _list_visible_tasks(self, case: Nomination, tasks: Sequence[Task]) -> Iterator[AwaitedAction]:
+        if self._caller.actor.holds(Role.UNIT_OFFICER, case.unit_id, self._caller.at):
+            tasks = drop_tasks_of_other_units(tasks, case.unit_id) or tasks
+        for one in group_pending_tasks(tasks, self.names, self.deadline_sources):
+            yield AwaitedAction(
+                action=one.act,
+                action_name=summary_text.get_task_label(self._wording, self._language, one.act),
+                role=one.role,
+                role_name=self._label("role", one.role),
+                who=one.people,
+                due_at=one.until,
+                is_late=one.until is not None and one.until < self._caller.at,
+            )
+
+    def _outline_hidden_tasks(self, case: Nomination) -> Iterator[AwaitedAction]:
+        """Yield an awaited action that names only the body, for readers who may not see pending votes or signatures."""
+        if case.stage in _OUTLINES and not self._visibility.can_read_whole_province(case.province_id):
+            (action, body), province = _OUTLINES[case.stage], self.names.provinces_by_id[case.province_id]
+            action_name, body_name = (self._label("outlined_task", one) for one in (action, body))
+            yield AwaitedAction(action, action_name, body, body_name, (f"{body_name}, {province.name}",), None, False)
+
+
 class SummaryBuilder:
     """Builds one nomination's summary for one reader; raises `Unknown` if they may not read it."""
 
@@ -79,9 +149,8 @@ class SummaryBuilder:
         self._is_own = caller.actor.holds(Role.UNIT_OFFICER, self._case.unit_id, caller.at)
         self._wording, self._language = container.wording, language
         self._label = partial(container.wording.get_label, language)
-        self._names = DisplayNames(
-            container.case_queries, container.database.accounts, caller.today_in_vietnam, partial(self._label, "role")
-        )
+        self._awaited = AwaitedActions(container, caller, visibility, language)
+        self._names = self._awaited.names
 
     def build(self) -> NominationSummary:
         case, container, visibility = self._case, self._container, self._visibility
@@ -89,6 +158,7 @@ class SummaryBuilder:
         round_ = find_readable_round(container.case_queries, visibility, case)
         is_off_ballot = round_ is not None and has_missed_ballot(round_, case)
         expected_by, forecast = self._forecast_decision() if self._is_own and not is_off_ballot else (None, None)
+        tasks = list_nomination_and_parent_tasks(container.case_queries, case, visibility)
         votes = {one.body is Station.BLOC: self._build_vote(one) for one in summary.votes}
         return NominationSummary(
             id=case.id,
@@ -106,7 +176,7 @@ class SummaryBuilder:
             is_closed=case.is_closed,
             reason=case.reason,
             warnings=tuple(self._list_warnings(summary)),
-            waiting_for=(*self._list_awaited(), *self._outline_hidden_tasks()),
+            waiting_for=self._awaited.list_actions(case, tasks),
             decision_expected_by=expected_by,
             decision_forecast=forecast,
             bloc_vote=votes.get(True),
@@ -125,30 +195,6 @@ class SummaryBuilder:
 
     def _list_warnings(self, summary: CaseSummary) -> Iterator[str]:
         return (": ".join(line) for line in summary_text.list_warning_lines(self._wording, self._language, summary))
-
-    def _list_awaited(self) -> Iterator[AwaitedAction]:
-        queries = self._container.case_queries
-        tasks = list_nomination_and_parent_tasks(queries, self._case, self._visibility)
-        if self._is_own:
-            tasks = drop_tasks_of_other_units(tasks, self._case.unit_id) or tasks
-        for one in group_pending_tasks(tasks, self._names, DeadlineSources(queries, self._container.rulebooks)):
-            yield AwaitedAction(
-                action=one.act,
-                action_name=summary_text.get_task_label(self._wording, self._language, one.act),
-                role=one.role,
-                role_name=self._label("role", one.role),
-                who=one.people,
-                due_at=one.until,
-                is_late=one.until is not None and one.until < self._now,
-            )
-
-    def _outline_hidden_tasks(self) -> Iterator[AwaitedAction]:
-        """Yield an awaited action that names only the body, for readers who may not see pending votes or signatures."""
-        case = self._case
-        if case.stage in _OUTLINES and not self._visibility.can_read_whole_province(case.province_id):
-            (action, body), province = _OUTLINES[case.stage], self._names.provinces_by_id[case.province_id]
-            action_name, body_name = (self._label("outlined_task", one) for one in (action, body))
-            yield AwaitedAction(action, action_name, body, body_name, (f"{body_name}, {province.name}",), None, False)
 
     def _build_vote(self, vote: VoteResult) -> VoteSummary:
         return VoteSummary(

@@ -32,6 +32,34 @@ class AwaitedAction:
 
 
 @dataclass(frozen=True)
+class NominationOverview:
+    """A nomination in short, and who has it now."""
+
+    id: str
+    """The nomination's id."""
+    nominee: str
+    """The name of the person or collective, as it was proposed."""
+    unit_id: str
+    """The unit that proposed it."""
+    nominated_by: str
+    """The name of that unit."""
+    award_id: str
+    """The award, as in `GET /awards`."""
+    award_name: str
+    """The award, in words."""
+    year: int
+    """The year that the award is for."""
+    stage: NominationStage
+    """The code of its stage."""
+    stage_since: dt.datetime
+    """When it reached that stage."""
+    is_closed: bool
+    """Whether it has ended, with or without an award."""
+    waiting_for: tuple[AwaitedAction, ...]
+    """Who must act, and by when, as in the nomination's summary."""
+
+
+@dataclass(frozen=True)
 class VoteSummary:
     """The result of a vote on the nomination."""
 

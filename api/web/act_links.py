@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from itertools import product
 from typing import Annotated, Any
@@ -14,6 +14,7 @@ from fastapi.routing import APIRoute
 from api.services.queries.next_steps import NextStep
 from api.web.auth.identity import get_request_language
 from api.web.container import get_app_container
+from api.web.openapi import build_operation_id
 from api.web.routing import API_PREFIX, get_json_routes
 from suyton.domain.authority import Role
 from suyton.domain.errors import Unknown
@@ -38,12 +39,25 @@ _ROUTES_OF_OTHER_NAME: Mapping[tuple[str, str], tuple[str, str]] = {
     ("subject", "confirm_fact"): ("subjects", "confirm"),
     ("sitting", "miss_quorum"): ("sittings", "record_presence"),
     ("sitting", "seat_council"): ("provinces", "seat_council"),
+    ("decision", "cancel_award"): ("decisions", "cancel"),
     ("decision", "assign"): ("assignments", "assign"),
 }
 """The collection and name of a route, by case type and act. Any other act's route has the act's name."""
 
 _SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQUESTS}
 """The routes that replace those for a total score once a bloc has a score table."""
+
+_USUAL_FIELDS: Mapping[str, tuple[str, ...]] = {
+    "nominations-propose": ("dossier",),
+    "rounds-break_tie": ("nomination_ids",),
+    "sittings-break_tie": ("nomination_ids",),
+    "decisions-sign": ("secret",),
+    "decisions-issue": ("secret",),
+    "decisions-hand_in_signed": ("document",),
+    "decisions-issue_on_paper": ("scan",),
+    "decisions-correct": ("names",),
+}
+"""By operation, the fields that its schema leaves optional only because there is another way to give them."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +75,13 @@ class ActLink:
     """The path to send the request to, from the root of the service."""
     body: dict[str, Any] | None = None
     """Fields of the request that follow from the case, such as the council's id; null if there are none."""
+    operation_id: str | None = None
+    """The request's `operationId` in the OpenAPI document, which describes its fields; null without an `href`."""
+    required_fields: tuple[str, ...] = ()
+    """The fields that the JSON body needs on this case, including those in `body`. Of alternatives, such as `secret`
+    or a signed `document`, it names the usual one."""
+    is_due: bool = False
+    """Whether the case waits for the act. If not, the act is optional, and may undo or end the case."""
 
 
 class ActLinks:
@@ -77,19 +98,39 @@ class ActLinks:
         """Build the steps' links, in order and without duplicates. A step may have several, such as one per hold."""
         acts: dict[tuple[str, str | None], ActLink] = {}
         for step in steps:
-            title = self._wording.get_label(self._language, "act", step.act)
             hrefs: list[str | None] = [*self.list_hrefs(step)]
             for href in hrefs or ([None] if step.role else []):
-                link = ActLink(str(step.act), title, step.role, href and "POST", href, self._build_body(step))
-                acts.setdefault((step.act, href), link)
+                if (step.act, href) not in acts:
+                    acts[step.act, href] = self._build_link(step, href)
         return tuple(acts.values())
 
-    def _build_body(self, step: NextStep) -> dict[str, Any] | None:
-        if step.act != NominationAct.PLACE_ON_AGENDA:
-            return None
-        case = self._load_case(step.chain)
-        council_id = self._database.case_queries.get_province(case.province_id).council_id
-        return {"council_id": council_id, "nomination_ids": [case.id]}
+    def _build_link(self, step: NextStep, href: str | None) -> ActLink:
+        title = self._wording.get_label(self._language, "act", step.act)
+        link = ActLink(str(step.act), title, step.role, None, None, is_due=step.role is not None)
+        if not (href and (route := self._find_route(step))):
+            return link
+        operation_id = build_operation_id(route)
+        required = (*_list_required_fields(route), *_USUAL_FIELDS.get(operation_id, ()), *step.needed)
+        return replace(
+            link,
+            method="POST",
+            href=href,
+            body=self._build_body(step) or None,
+            operation_id=operation_id,
+            required_fields=tuple(dict.fromkeys(required)),
+        )
+
+    def _build_body(self, step: NextStep) -> dict[str, Any]:
+        case_type, _, case_id = step.chain.partition(":")
+        match case_type, step.act:
+            case "nomination", NominationAct.PLACE_ON_AGENDA:
+                province = self._database.case_queries.get_province(self._load_case(step.chain).province_id)
+                return {"council_id": province.council_id, "nomination_ids": [case_id]}
+            case "nomination", NominationAct.PLACE_ON_DECISION:
+                return {"award_id": self._load_case(step.chain).award_id, "nomination_ids": [case_id]}
+            case "round", NominationAct.PROPOSE:
+                return {"round_id": case_id}
+        return dict(step.body)
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:
         """Yield the step's URLs, skipping any that cannot be built, since links are optional."""
@@ -116,6 +157,8 @@ class ActLinks:
         case_type, _, case_id = step.chain.partition(":")
         if name == f"{case_type}_id":
             return [case_id]
+        if step.path_value:
+            return [step.path_value]
         if case_type == "round" and name in {"year", "bloc_id"}:
             return [dict(zip(("year", "bloc_id"), split_round_id(case_id), strict=True))[name]]
         if name == "fact_id":
@@ -127,11 +170,16 @@ class ActLinks:
     def _list_ids_in_case(case: Any, step: NextStep, name: str) -> list[str]:
         if name == "unit_id":
             return [step.scope_id] if step.role is Role.UNIT_OFFICER else list(case.units_awaiting_confirmation)
-        if name == "consultation_id" and step.scope_id and step.role in {Role.AGENCY_OFFICER, None}:
+        if name == "consultation_id" and step.role is Role.AGENCY_OFFICER:
             return [one.id for one in case.open_consultations if one.agency_id == step.scope_id]
         if request_class := REQUEST_CLASSES.get((step.chain.partition(":")[0], step.act)):
             return list(request_class.list_path_values(case))
         return [case.honoured_id if name == "subject_id" else getattr(case, name)]
+
+
+def _list_required_fields(route: APIRoute) -> list[str]:
+    model = route.body_field.field_info.annotation if route.body_field else None
+    return [name for name, one in getattr(model, "model_fields", {}).items() if one.is_required()]
 
 
 async def _get_act_links(request: Request) -> ActLinks:

@@ -19,6 +19,7 @@ TAGS: Mapping[str, Sequence[str]] = {
     ),
     "Follow cases": (
         "nominations-summary",
+        "nominations-overview",
         "nominations-list",
         "nominations-get",
         "nominations-history",

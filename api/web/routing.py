@@ -21,6 +21,7 @@ from api.web.unknown_params import (
     MIN_SIMILARITY,
     format_ignored_header,
     list_empty_ids,
+    list_ignored_values,
     reject_conflicting_filters,
     reject_misleading_params,
 )
@@ -69,7 +70,7 @@ class JsonRoute(SnapshotRoute):
             reject_conflicting_filters(request, self._single_valued_names)
             response = await handle(request)
             translate_response(request, response)
-            if ignored := unknown + list_empty_ids(request, self.query_param_names):
+            if ignored := unknown + list_empty_ids(request, self.query_param_names) + list_ignored_values(request):
                 response.headers[IGNORED_HEADER] = format_ignored_header(ignored)
             return response
 

@@ -67,6 +67,12 @@ ROUTE_SECTIONS: Mapping[str, Sequence[tuple[str, Role | None]]] = {
         ("decisions-sign", Role.VICE_CHAIRMAN),
         ("decisions-issue", Role.RECORDS_CLERK),
     ),
+    "Follow cases": (
+        ("nominations-overview", None),
+        ("nominations-list", None),
+        ("nominations-get", None),
+        ("events-list", None),
+    ),
     "Audit": (("nominations-history", None), ("work-history", Role.AUDITOR)),
 }
 """The operations that take a nomination from its proposal to its award, in order, and who calls each; None is anyone."""

@@ -72,8 +72,17 @@ def list_empty_ids(request: Request, known: Collection[str]) -> list[str]:
     return [name for name in ids if name in known and not request.query_params[name]]
 
 
+def note_ignored_values(request: Request, name: str, values: Iterable[str]) -> None:
+    """Have the response name the values of a repeated filter that can match nothing."""
+    request.state.ignored_values = [f"{name}={value}" for value in values]
+
+
+def list_ignored_values(request: Request) -> list[str]:
+    return list(getattr(request.state, "ignored_values", ()))
+
+
 def format_ignored_header(names: Sequence[str]) -> str:
-    return ", ".join(quote(name, safe="")[:MAX_ECHOED_LENGTH] for name in names[:MAX_ECHOED_NAMES])
+    return ", ".join(quote(name, safe="=:")[:MAX_ECHOED_LENGTH] for name in names[:MAX_ECHOED_NAMES])
 
 
 def _normalize(name: str) -> str:

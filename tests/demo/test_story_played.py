@@ -343,7 +343,8 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
         await follow(member, sitting, "cast", yes)
     decision = f"/decisions/{await (await users.get(office)).open_case('/decisions', draft)}"
     await early("van-thu", f"{decision}/issue", {"secret": SECRET}, "sign", "vice_chairman")
-    assert (await (await users.get("chu-tich")).read(decision))["next_acts"] == []
+    offered = (await (await users.get("chu-tich")).read(decision))["next_acts"]
+    assert [(one["act"], one["is_due"]) for one in offered] == [("reassign", False), ("send_back", False)]
     await follow("pho-chu-tich", decision, "sign", {"secret": SECRET})
     assert (await follow("van-thu", decision, "issue", {"secret": SECRET}))["stage"] == "issued"
 

@@ -4,17 +4,23 @@ A check takes the graph, and yields a sentence and the state or edge for each vi
 sentence count as one, so a sentence names no more than is needed to tell two faults apart.
 """
 
+from collections import defaultdict
+from datetime import date
+
 from suyton.domain import signals
 from suyton.domain.authority import Role
+from suyton.domain.errors import DomainError
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import has_lost_deadline
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.possible_acts import Trial
 from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
 from suyton.domain.round import leading
 from suyton.domain.rules.terms import Station
 from suyton.domain.task import identify_task
 from tests.explorer.case_types import CASE_TYPES, get_noun, list_open_tasks
 from tests.explorer.moves import list_moves_on
+from tests.explorer.moves.round_ import look_up_adoption
 from tests.explorer.state_key import list_votes_won
 from tests.explorer.world import MAIN
 
@@ -87,6 +93,52 @@ def a_task_goes_to_a_role_that_may_do_it(graph):
             rows = [row for row in CASE_TYPES[noun].procedure.transitions if row.act == task.act]
             if not any(task.role in row.roles or Role.PROCESS in row.roles for row in rows):
                 yield f"the {noun}'s task {task.act} goes to the {task.role}, who may not do it", state
+
+
+# --- the acts that the API lists ------------------------------------------------------------------
+
+
+@check
+def a_user_is_offered_exactly_the_acts_that_are_accepted(graph):
+    """Compare the trials behind `next_acts` with the moves, once for each form that a case takes."""
+    seen = set()
+    for state in graph.states:
+        for case in state.cases:
+            form = (case.chain == MAIN, case.stage, state.world.main.stage, frozenset(state.awaited_acts))
+            form += (tuple(bool(value) for value in vars(case).values()),)
+            if case.stage != "new" and form not in seen:
+                seen.add(form)
+                yield from ((sentence, state) for sentence in _compare_offers(state.world, case))
+
+
+def _compare_offers(world, case):
+    moves = defaultdict(list)
+    for move in list_moves_on(world, case):
+        if move.request and move.act != NominationAct.PROPOSE:
+            moves[move.request.actor, type(move.request)].append(move)
+    offers = {actor: _list_offers(world, case, actor) for actor in {actor for actor, _ in moves}}
+    for (actor, kind), alike in moves.items():
+        refusals = [_find_refusal(world, case, move.request) for move in alike]
+        if None in refusals and kind not in offers[actor]:
+            yield f"{kind.act} is accepted on a {get_noun(case.chain)}, but not offered"
+        elif None not in refusals and kind in offers[actor]:
+            yield f"{kind.act} is offered on a {get_noun(case.chain)}, but refused with {refusals[0]}"
+
+
+def _list_offers(world, case, actor):
+    looked_up = {"keep_until": date(world.main.year, 1, 1)}
+    if get_noun(case.chain) == "round":
+        looked_up = {"nominations": world.list_cases("nomination"), **look_up_adoption(world)}
+    return set(map(type, Trial(case, actor, world.now, world.rulebook, looked_up).list_possible_requests()))
+
+
+def _find_refusal(world, case, request):
+    try:
+        request.validate_and_apply(case, request.to_act("key", world.now), world.rulebook)
+        request.check_before_accepting(case, world.now)
+    except DomainError as refusal:
+        return refusal.code
+    return None
 
 
 # --- deadlines -----------------------------------------------------------------------------------

@@ -45,6 +45,17 @@ EXCEPTIONS = {
     "A ballot that left out a unit for not leading has ended that unit's nomination.": (
         "open_ballot cannot be undone at once",
     ),
+    "The moves try only one input, and another is accepted: other scores, members, item or signer.": (
+        "adopt_scores is offered on a round, but refused with scores_unchanged",
+        "correct_presence is offered on a sitting, but refused with already_voted",
+        "set_aside_item is offered on a sitting, but refused with item_counted",
+        "set_aside_item is offered on a sitting, but refused with item_unknown",
+        "reassign is offered on a decision, but refused with same_signer",
+    ),
+    "The route prepares the file itself, if the request has a `secret`.": (
+        "sign is offered on a decision, but refused with document_not_prepared",
+        "issue is offered on a decision, but refused with document_not_prepared",
+    ),
 }
 """By reason, the sentences of the violations."""
 

@@ -61,7 +61,7 @@ async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, popul
     office = await sign_in_client(visitor, "so-noi-vu")
     (listed,) = [one for one in await office.read_list("/decisions") if one["id"] == draft.id]
     assert listed["refers_to_number"] == queries.get_decision("d-0").number
-    assert listed | {"next_acts": []} == await office.read(f"/decisions/{draft.id}")
+    assert listed | {"next_acts": []} == await office.read(f"/decisions/{draft.id}") | {"next_acts": []}
 
 
 def test_a_correction_that_repeats_the_grant_is_refused(registrar):

@@ -15,6 +15,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
 from api.pages.base.forms import CHOICE_FIELD_PREFIX, AnyReceipt, Form, FormError, FormErrors
+from api.services.queries.ways_back import has_ballot_opening_been_used
 from api.services.visibility import get_visible_ballot, list_vote_receipts
 from api.web.routing import SnapshotRoute
 from suyton.adapters.ballot_encryption import count_file
@@ -47,9 +48,8 @@ from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import may_undo_last_act
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
-from suyton.domain.sitting.procedure import SittingAct, SittingStage
+from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
@@ -79,19 +79,10 @@ def may_break_tie(tally: Tally | None, queries: CaseQueries) -> bool:
     return any(queries.get_nomination(line.nomination_id).is_closed for line in ties.list_open_ties(tally))
 
 
-_ACTS_OPENING_A_BALLOT = frozenset(
-    {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT, SittingAct.RECORD_PRESENCE, SittingAct.OPEN_ITEM}
-)
-
-
 def may_offer_undo(ctx: PageContext, case: BlocRound | Sitting) -> bool:
     """Return whether the user may undo the case's last act; a ballot's opening only until somebody has voted."""
-    if not (case.last_act and may_undo_last_act(case, ctx.actor_for_forms, ctx.now)):
-        return False
-    opened = (
-        ctx.container.case_queries.list_ballot_views(case.chain) if case.last_act.act in _ACTS_OPENING_A_BALLOT else ()
-    )
-    return not any(one.stage is BallotStage.OPEN and one.turnout.cast for one in opened)
+    is_author = may_undo_last_act(case, ctx.actor_for_forms, ctx.now)
+    return is_author and not has_ballot_opening_been_used(ctx.container.case_queries, case)
 
 
 def list_candidate_options(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:

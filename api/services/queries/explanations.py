@@ -51,16 +51,42 @@ def list_nomination_and_parent_tasks(
     queries: CaseQueries, nomination: Nomination, visibility: Visibility
 ) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
-    found = queries.list_case_tasks(nomination.chain)
+    found, parent = queries.list_case_tasks(nomination.chain), _find_visible_parent_chain(nomination, visibility)
+    case_type, _, case_id = parent.partition(":")
+    if case_type in {"round", "sitting"}:
+        body = queries.get_round(case_id) if case_type == "round" else queries.get_sitting(case_id)
+        return (*found, *list_tasks_and_pending_votes(queries, body))
+    return (*found, *queries.list_case_tasks(parent)) if parent else found
+
+
+def map_nomination_and_parent_tasks(
+    queries: CaseQueries, nominations: Iterable[Nomination], visibility: Visibility
+) -> dict[str, tuple[Task, ...]]:
+    """Map each nomination's chain to its current `list_nomination_and_parent_tasks`, in three queries."""
+    parents = {one.chain: _find_visible_parent_chain(one, visibility) for one in nominations}
+    split = {parent.partition(":") for parent in parents.values()}
+    bodies: list[BlocRound | Sitting] = [
+        *queries.find_rounds_by_id(case_id for case_type, _, case_id in split if case_type == "round").values(),
+        *queries.find_sittings_by_id(case_id for case_type, _, case_id in split if case_type == "sitting").values(),
+    ]
+    ballots = {one.chain: f"ballot:{one.ballot_id}" for one in bodies if one.ballot_id}
+    tasks = queries.map_tasks_by_case({*parents, *parents.values(), *ballots.values()})
+    return {
+        chain: (*tasks[chain], *tasks[parent], *tasks.get(ballots.get(parent, ""), ()))
+        for chain, parent in parents.items()
+    }
+
+
+def _find_visible_parent_chain(nomination: Nomination, visibility: Visibility) -> str:
+    """Return the round, sitting or decision that the nomination waits for; "" if the reader may not see its tasks."""
     if nomination.stage in IN_ROUND_STAGES:
-        return (*found, *list_tasks_and_pending_votes(queries, queries.get_round(nomination.round_id)))
+        return f"round:{nomination.round_id}"
     # Only the province's centre may see which council votes or signatures are pending.
-    is_central = visibility.can_read_whole_province(nomination.province_id)
-    if is_central and nomination.stage is NominationStage.IN_COUNCIL:
-        return (*found, *list_tasks_and_pending_votes(queries, queries.get_sitting(nomination.sitting_id)))
-    if is_central and nomination.stage is NominationStage.IN_SIGNING:
-        return (*found, *queries.list_case_tasks(f"decision:{nomination.decision_id}"))
-    return found
+    central = {
+        NominationStage.IN_COUNCIL: f"sitting:{nomination.sitting_id}",
+        NominationStage.IN_SIGNING: f"decision:{nomination.decision_id}",
+    }
+    return central.get(nomination.stage, "") if visibility.can_read_whole_province(nomination.province_id) else ""
 
 
 def list_tasks_and_pending_votes(queries: CaseQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 
 from api.services.queries.explanations import (
@@ -10,9 +10,6 @@ from api.services.queries.explanations import (
     list_nomination_and_parent_tasks,
     list_tasks_and_pending_votes,
 )
-from api.services.queries.open_awards import can_unit_still_propose
-from api.services.queries.ways_back import list_offered_requests
-from api.services.shared_rounds import limit_actor_to_case
 from api.services.visibility import compute_visibility, get_visible_nomination, may_read_case
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
 from suyton.adapters.persistence.database import Database
@@ -48,44 +45,32 @@ class NextStep:
     act: str
     role: Role | None = None
     scope_id: str = ""
+    path_value: str = ""
+    """The one hold, item or count that the URL names; empty for each that the case has."""
+    body: Mapping[str, object] = field(default_factory=dict)
+    """The request's fields that follow from the case."""
+    needed: tuple[str, ...] = ()
+    """The request's fields that this case requires, although others may not."""
 
     @classmethod
     def from_task(cls, task: Task) -> "NextStep":
         return cls(task.subject, task.act, task.role, task.scope_id)
 
 
-# --- what a caller can do ---
+# --- what is due from a caller ---
 
 
-def list_steps_of_caller(
+def list_due_steps(
     queries: CaseQueries, visibility: Visibility, case: StoredCase, actor: Actor, at: datetime
 ) -> list[NextStep]:
-    """List the awaited steps that the actor may take, followed by the other acts that the actor may do now."""
-    actor = limit_actor_to_case(queries, actor, case, at)
+    """List the awaited steps that the actor may take."""
     tasks = _list_awaited_tasks(queries, visibility, case)
     steps = [NextStep.from_task(task) for task in tasks if _may_do_task(case, task, actor, at)]
-    if isinstance(case, Nomination):
-        if any(task.act == NominationAct.PLACE_ON_AGENDA for task in tasks):  # the secretary may too, without a task
-            council_id = queries.get_province(case.province_id).council_id
-            convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
-            steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
-        steps += _list_open_acts(queries, case, actor, at)
-    elif isinstance(case, BlocRound):
-        own = (line.unit_id for line in case.scores if actor.holds(Role.UNIT_OFFICER, line.unit_id, at))
-        may_propose = any(can_unit_still_propose(case, unit_id) for unit_id in own)
-        steps += [NextStep(case.chain, NominationAct.PROPOSE)] if may_propose else []
+    if any(task.act == NominationAct.PLACE_ON_AGENDA for task in tasks):  # the secretary may too, without a task
+        council_id = queries.get_province(case.province_id).council_id
+        convene = NextStep(case.chain, NominationAct.PLACE_ON_AGENDA, Role.COUNCIL_SECRETARY, council_id)
+        steps += [convene] if actor.holds(Role.COUNCIL_SECRETARY, council_id, at) else []
     return steps
-
-
-def _list_open_acts(queries: CaseQueries, case: Nomination, actor: Actor, at: datetime) -> Iterator[NextStep]:
-    for request in list_offered_requests(queries, case, actor, at):
-        if request.act != NominationAct.ANSWER_CONSULTATION:
-            yield NextStep(case.chain, request.act)
-            continue
-        enters_letters = actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at)
-        for asked in case.open_consultations:
-            if (enters_letters and asked.is_on_paper) or actor.holds(Role.AGENCY_OFFICER, asked.agency_id, at):
-                yield NextStep(case.chain, request.act, scope_id=asked.agency_id)
 
 
 def _list_awaited_tasks(queries: CaseQueries, visibility: Visibility, case: StoredCase) -> tuple[Task, ...]:

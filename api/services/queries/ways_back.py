@@ -5,17 +5,21 @@ from datetime import datetime
 from api.services.queries.open_awards import can_unit_still_propose
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.authority import Actor
+from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import OnNomination, list_available_requests
-from suyton.domain.round.bloc_round import has_gone_on_without
+from suyton.domain.round.bloc_round import BlocRound, has_gone_on_without
+from suyton.domain.round.procedure import RoundAct
+from suyton.domain.sitting.procedure import SittingAct
+from suyton.domain.sitting.state import Sitting
 
 
 def list_offered_requests(
     queries: CaseQueries, case: Nomination, actor: Actor, at: datetime
 ) -> tuple[type[OnNomination], ...]:
-    barred = _list_acts_barred_by_round(queries, case)
+    barred = list_acts_barred_by_round(queries, case)
     return tuple(one for one in list_available_requests(case, actor, at) if one.act not in barred)
 
 
@@ -24,12 +28,12 @@ def find_undo_act(queries: CaseQueries, chain: str, tag: str) -> str:
     if tag in list_audit_tags(NominationAct.WITHDRAW):
         case_id = chain.partition(":")[2]
         case = queries.find_current_nominations([case_id]).get(case_id)
-        if not (case and case.last_act) or NominationAct.TAKE_BACK in _list_acts_barred_by_round(queries, case):
+        if not (case and case.last_act) or NominationAct.TAKE_BACK in list_acts_barred_by_round(queries, case):
             return ""
     return UNDO_ACT_BY_TAG.get(tag, "")
 
 
-def _list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[NominationAct]:
+def list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[NominationAct]:
     if case.stage is not NominationStage.WITHDRAWN or not case.round_id:
         return set()
     round_ = queries.get_round(case.round_id)
@@ -38,3 +42,15 @@ def _list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[No
         NominationAct.TAKE_BACK: has_gone_on_without(round_, case),
     }
     return {act for act in is_barred if is_barred[act]}
+
+
+_ACTS_OPENING_A_BALLOT = frozenset(
+    {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT, SittingAct.RECORD_PRESENCE, SittingAct.OPEN_ITEM}
+)
+
+
+def has_ballot_opening_been_used(queries: CaseQueries, case: BlocRound | Sitting) -> bool:
+    """Return whether the case's last act opened a ballot in which somebody has voted, so that it is final."""
+    opens = case.last_act is not None and case.last_act.act in _ACTS_OPENING_A_BALLOT
+    ballots = queries.list_ballot_views(case.chain) if opens else ()
+    return any(one.stage is BallotStage.OPEN and one.turnout.cast for one in ballots)

@@ -242,6 +242,10 @@ class CaseQueries(
         query = select_case_states_as_of(RoundRow, self.day).where(RoundRow.id.in_(tuple(ids)))
         return {one.id: one for one in self._list_values(query)}
 
+    def find_sittings_by_id(self, ids: Iterable[str]) -> dict[str, Sitting]:
+        query = select_case_states_as_of(SittingRow, self.day).where(SittingRow.id.in_(tuple(ids)))
+        return {one.id: one for one in self._list_values(query)}
+
     def list_open_rounds(self, ids: Iterable[str]) -> tuple[BlocRound, ...]:
         """List those of these rounds that have not reported, or in which a unit is asked to propose late."""
         inviting = select(TaskRow.subject).where(IS_INVITATION, TaskRow.until > datetime.now(UTC))

@@ -69,6 +69,19 @@ async def test_events_are_filtered_by_type_and_by_case(auditor, sqlite_database)
     assert await followed(auditor, type="clerk:decision:issued") == ([], reached)
 
 
+async def test_a_misspelt_type_beside_a_known_one_is_named_in_the_header(auditor, sqlite_database):
+    samples.propose(sqlite_database, UNITS[0])
+    answer = await auditor.ask("/events", type=["proposed", "withdrawnn"])
+    assert (len(answer.json()["items"]), answer.headers.get("X-Ignored-Parameters")) == (1, "type=withdrawnn")
+    assert "X-Ignored-Parameters" not in (await auditor.ask("/events", type=["proposed", "withdrawn"])).headers
+    assert read_problem(await auditor.ask("/events", type="withdrawnn")) == (422, "event_type_unknown")
+
+
+async def test_a_case_may_be_awaited_before_it_exists_but_not_under_a_misspelt_type(auditor):
+    assert (await auditor.read("/events", case="round:2040.vhxh"))["items"] == []
+    assert read_problem(await auditor.ask("/events", case="rond:2040.vhxh"))[0] == 422
+
+
 @pytest.mark.parametrize("told_of", ["last", "nobody"])
 async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, told_of):
     samples.propose(sqlite_database, UNITS[0])

@@ -59,7 +59,7 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
 
     late = await own_province.propose(UNIT, award_id=FLAG)
     assert ((await unit.read(late))["round_id"], await list_task_acts(unit)) == (get_id(bloc.path), [])
-    assert [one["act"] for one in (await leader.read(bloc.path))["next_acts"]] == ["open_ballot"]
+    assert [one["act"] for one in (await leader.read(bloc.path))["next_acts"] if one["is_due"]] == ["open_ballot"]
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
     await bloc.do("report", {})

@@ -59,14 +59,18 @@ def _list_scoring_moves(world, case):
         yield by_user(case, requests.CrossCheckScore(CHECKER, UNIT, OTHER_UNIT, Decimal(90), reason))
 
 
-def _list_adoptions(world, case, nominations):
-    """Yield, for each nomination, the adoption or correction of the scores that makes its unit the sole leader."""
-    reason = world.reason
-    looked_up = {
+def look_up_adoption(world):
+    nominations = world.list_cases("nomination")
+    return {
         "is_contested": ballot.is_result_contested(nominations),
         "contenders": leading.list_contenders(nominations, world.rulebook),
         "is_signed": any(one.stage in SIGNED_STAGES for one in world.list_cases("decision")),
     }
+
+
+def _list_adoptions(world, case, nominations):
+    """Yield, for each nomination, the adoption or correction of the scores that makes its unit the sole leader."""
+    reason, looked_up = world.reason, look_up_adoption(world)
     actor = OFFICE if case.has_result else LEADER
     for first in nominations:
         points = {line.unit_id: 59 if line.unit_id == first.unit_id else 50 for line in case.scores}

@@ -59,6 +59,10 @@ class PaperEntries(Queries):
         with self._transactions.open_read_session() as session:
             return _list_prints(session, decision_id)
 
+    def check_annullable(self, issued: Decision) -> None:
+        with self._transactions.open_read_session() as session:
+            _check_annullable(session, issued)
+
     def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
         """Return the decision as this step would leave it, running the same checks."""
         with self._transactions.open_read_session() as session:
@@ -77,6 +81,12 @@ def _check_number_free(session: Session, decision: Decision) -> None:
         raise NumberTaken(number=decision.number)
 
 
+def _check_annullable(session: Session, issued: Decision) -> None:
+    changes = list_changes_to_grants(session, issued.refers_to or issued.id)
+    others = (change for change in changes if change.id != issued.id)
+    check_entry_annullable(issued, list_decision_nominations(session, issued), others)
+
+
 def check_paper_entry_step(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
     """Check a step that enters, corrects or annuls a hand-signed decision, and return the step to record.
 
@@ -84,9 +94,7 @@ def check_paper_entry_step(session: Session, step: Step[Decision], before: Decis
     """
     tag = step.entry.tag
     if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
-        changes = list_changes_to_grants(session, before.refers_to or before.id)
-        others = (change for change in changes if change.id != before.id)
-        check_entry_annullable(before, list_decision_nominations(session, before), others)
+        _check_annullable(session, before)
     if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
         return step
     after = step.state

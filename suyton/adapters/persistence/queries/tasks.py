@@ -74,6 +74,13 @@ class Tasks(Queries):
     def list_case_tasks(self, subject: str) -> tuple[Task, ...]:
         return self._list_tasks_by_deadline((TaskRow.subject == subject) & ~IS_INVITATION)
 
+    def map_tasks_by_case(self, subjects: Collection[str]) -> dict[str, list[Task]]:
+        """Map each of these cases to its open tasks, in one query."""
+        found: dict[str, list[Task]] = {subject: [] for subject in subjects}
+        for task in self._list_tasks_by_deadline(TaskRow.subject.in_(found) & ~IS_INVITATION):
+            found[task.subject].append(task)
+        return found
+
     def list_ex_members_with_vote_tasks(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
         serves = exists().where(AppointmentRow.account_id == TaskRow.account_id, serves_on_council(at))

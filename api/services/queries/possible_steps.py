@@ -1,0 +1,184 @@
+"""Finds the acts that a caller can do on a case now: those that the domain accepts, and no other case rules out."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from itertools import groupby
+from typing import Any
+
+from api.services.acts.round_facts import are_awards_signed
+from api.services.queries.next_steps import NextStep, list_due_steps
+from api.services.queries.open_awards import can_unit_still_propose
+from api.services.queries.retention import get_retention_end_date
+from api.services.queries.ways_back import (
+    has_ballot_opening_been_used,
+    list_acts_barred_by_round,
+    list_offered_requests,
+)
+from api.services.shared_rounds import limit_actor_to_case
+from api.services.shared_rules import load_decision_rulebook, load_sitting_rulebook
+from suyton.adapters.persistence.case_queries import StoredCase
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Role
+from suyton.domain.calendar import to_local_date
+from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.decision import Decision, DecisionKind, Signer, check_signer_has_authority
+from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.possible_acts import REQUESTS_BY_CASE, Trial
+from suyton.domain.request import Request
+from suyton.domain.round import leading
+from suyton.domain.round import requests as of_round
+from suyton.domain.round.ballot import is_result_contested
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.state import Sitting
+from suyton.ports import Rulebooks
+
+_TRIED_ACTS = {(one.procedure.noun, one.act) for requests in REQUESTS_BY_CASE.values() for one in requests}
+_FIELDS_FROM_CASE = ("unit_id", "by_unit_id", "table_version")
+
+
+@dataclass
+class CallerSteps:
+    """One caller's steps at one time. Each case is tried once."""
+
+    database: Database
+    rulebooks: Rulebooks
+    visibility: Visibility
+    actor: Actor
+    at: datetime
+    _possible: dict[str, list[NextStep]] = field(default_factory=dict)
+
+    def list_steps(self, case: StoredCase) -> list[NextStep]:
+        """List the steps that are due from the caller, and then the optional ones."""
+        queries = self.database.case_queries
+        actor = limit_actor_to_case(queries, self.actor, case, self.at)
+        # A sitting is shown without its written opinions, which decide who still owes one.
+        tried = queries.get_case(case.chain) if isinstance(case, Sitting) else case
+        self._possible[case.chain] = [*self._try_requests(tried, actor)]
+        due = list_due_steps(queries, self.visibility, case, actor, self.at)
+        return [
+            *(possible for step in due for possible in self._keep_if_possible(step)),
+            *self._list_proposals(case, actor),
+            *self._possible[case.chain],
+            *self._list_later_decisions(case),
+        ]
+
+    def _keep_if_possible(self, due: NextStep) -> list[NextStep]:
+        if (due.chain.partition(":")[0], due.act) not in _TRIED_ACTS:
+            return [due]  # such as a vote, or the convening of a sitting
+        if due.chain not in self._possible:
+            queries = self.database.case_queries
+            case = queries.get_case(due.chain)
+            self._possible[due.chain] = [
+                *self._try_requests(case, limit_actor_to_case(queries, self.actor, case, self.at))
+            ]
+        return [replace(one, role=due.role) for one in self._possible[due.chain] if one.act == due.act]
+
+    def _list_proposals(self, case: StoredCase, actor: Actor) -> Iterator[NextStep]:
+        if isinstance(case, Nomination) and case.stage is NominationStage.WITHDRAWN:
+            if of_nomination.Propose in list_offered_requests(self.database.case_queries, case, actor, self.at):
+                yield NextStep(case.chain, NominationAct.PROPOSE)
+        elif isinstance(case, BlocRound):
+            own = (line.unit_id for line in case.scores if actor.holds(Role.UNIT_OFFICER, line.unit_id, self.at))
+            if any(can_unit_still_propose(case, unit_id) for unit_id in own):
+                yield NextStep(case.chain, NominationAct.PROPOSE)
+
+    def _list_later_decisions(self, case: StoredCase) -> Iterator[NextStep]:
+        """Yield the drafting of a correction and of a cancellation, while an award of this decision stands."""
+        if not isinstance(case, Decision) or (case.kind, case.stage) != (DecisionKind.GRANT, DecisionStage.ISSUED):
+            return
+        if not self.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, self.at):
+            return
+        listed = self.database.case_queries.find_current_nominations(one.nomination_id for one in case.standing)
+        awarded = (one for one in listed.values() if one.stage is NominationStage.AWARDED and not one.destroyed_at)
+        if any(one.decision_id == case.id for one in awarded):
+            yield from (NextStep(case.chain, act) for act in ("correct", "cancel_award"))
+
+    def _try_requests(self, case: StoredCase, actor: Actor) -> Iterator[NextStep]:
+        rulebook = self._load_rulebook(case)
+        trial = Trial(case, actor, self.at, rulebook, self._look_up(case, rulebook))
+        requests = [*trial.list_possible_requests()]
+        if isinstance(case, Nomination):  # the acts that its page offers come first
+            requests.sort(key=lambda one: isinstance(one, of_nomination.OnNomination) and not one.is_called_for(case))
+        for kind, group in groupby(requests, type):
+            first, *others = alike = [*group]
+            if self._is_ruled_out(case, first):
+                continue
+            names = (name for name in _FIELDS_FROM_CASE if hasattr(first, name))
+            body = {n: getattr(first, n) for n in names if all(getattr(one, n) == getattr(first, n) for one in others)}
+            parameter = kind.endpoint.parameter if hasattr(kind, "endpoint") else ""
+            for one in alike if parameter else [first]:
+                value = getattr(one, parameter) if parameter else ""
+                yield NextStep(
+                    case.chain, one.act, path_value=value, body=body, needed=tuple(trial.list_needed_options(one))
+                )
+
+    def _load_rulebook(self, case: StoredCase) -> Rulebook:
+        try:
+            if isinstance(case, Sitting):
+                return load_sitting_rulebook(self.database.case_queries, self.rulebooks, case)
+            if isinstance(case, Decision):
+                return load_decision_rulebook(self.database.case_queries, self.rulebooks, case)
+            return self.rulebooks.of(case)
+        except errors.DomainError:  # its workflow has a copy of the rules, so it still takes acts
+            return self.rulebooks.in_force(case.province_id).packs()[-1]
+
+    def _look_up(self, case: StoredCase, rulebook: Rulebook) -> dict[str, object]:
+        """Load what the service adds to a real request, as far as it decides whether the act is possible."""
+        database, queries = self.database, self.database.case_queries
+        if isinstance(case, Nomination) and case.is_closed:
+            with suppress(errors.RulesMissing, errors.AwardUnknown):
+                return {"keep_until": get_retention_end_date(case, self.rulebooks)}
+        if isinstance(case, Sitting) and not case.is_closed:
+            return {"council": database.accounts.get_council_for_sitting(case.council_id, self.at)}
+        if isinstance(case, BlocRound) and case.stage not in STAGES_BEFORE_ADOPTION:
+            nominations, units = database.cases.nominations_of_round(case.id), (one.unit_id for one in case.scores)
+            return {
+                "nominations": nominations,
+                "endings": queries.get_unit_histories().map_endings(units, to_local_date(self.at)),
+                "is_contested": is_result_contested(nominations),
+                "contenders": leading.list_contenders(nominations, rulebook),
+                "is_signed": are_awards_signed(queries, nominations, rulebook),
+            }
+        return {}
+
+    def _is_ruled_out(self, case: Any, request: Request[Any]) -> bool:
+        """Return whether the request is refused because of another case or of the province's settings."""
+        queries = self.database.case_queries
+        match request:
+            case of_nomination.TakeBack():
+                return request.act in list_acts_barred_by_round(queries, case)
+            case of_nomination.Withdraw() | of_nomination.OpenHold() if case.stage is NominationStage.IN_SIGNING:
+                draft_id = case.decision_id or queries.get_nomination(case.id).decision_id
+                return queries.get_decision(draft_id).stage in SIGNED_STAGES
+            case of_round.TakeBackRoundAct() | of_sitting.TakeBackSittingAct():
+                return has_ballot_opening_been_used(queries, case)
+            case of_sitting.AddItems():
+                waiting = NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,), visible_to=self.visibility)
+                return not queries.list_nomination_rows(waiting).items
+            case of_decision.OnDecision():
+                try:
+                    self._check_decision_request(case, request)
+                except errors.DomainError:
+                    return True
+        return False
+
+    def _check_decision_request(self, case: Decision, request: of_decision.OnDecision) -> None:
+        database = self.database
+        if isinstance(request, of_decision.RequestAnnulment | of_decision.AnnulEntry):
+            database.paper_entries.check_annullable(case)
+        elif isinstance(request, of_decision.IssueOnPaper):
+            database.unsigned_drafts.get_signing_options(case, self.at).check_paper_allowed()
+        elif isinstance(request, of_decision.Prepare | of_decision.Sign):
+            database.unsigned_drafts.get_signing_options(case, self.at).check_digital_allowed()
+            signer = Signer(case.signer_id, case.signer_name, case.signer_role)
+            check_signer_has_authority(signer, database.cases.assignment_for(case.signer_id, case.province_id, self.at))

@@ -1,0 +1,192 @@
+"""Finds the acts that an actor can do on a case now, by trying each one and discarding the result.
+
+So the answer comes from the same checks as a real request. Each trial has placeholders for what the user would type.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import MISSING, dataclass, fields, replace
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from enum import Enum
+from functools import cache, partial
+from itertools import product
+from typing import Annotated, Any, get_args, get_origin
+
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Role
+from suyton.domain.calendar import to_local_date
+from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.request import LookedUp, Request, map_field_markers, map_input_field_types
+from suyton.domain.round import requests as of_round
+from suyton.domain.round import sheets
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import FinalScore, FinalSheet
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.state import Sitting
+
+AnyCase = Nomination | BlocRound | Sitting | Decision
+
+REQUESTS_BY_CASE: Mapping[type, tuple[type[Request[Any]], ...]] = {
+    Nomination: tuple(one for one in of_nomination.REQUESTS if one is not of_nomination.Propose),
+    BlocRound: (*of_round.REQUESTS, *sheets.SHEET_REQUESTS),
+    Sitting: of_sitting.REQUESTS,
+    Decision: of_decision.REQUESTS,
+}
+"""The requests to try, in display order. A second proposal is sent like a first one, and not to the case."""
+
+_REFUSALS_OF_ANY_INPUT = (
+    *(errors.NotAuthorised, errors.WrongStage, errors.StepMissing, errors.NotCalledFor, errors.ActedOnSince),
+    # nominations
+    *(errors.CaseHeld, errors.ConsultationOpen, errors.OpinionRequired, errors.LateUnwaived, errors.ObjectionOpen),
+    *(errors.PublicationNeeded, errors.PublicationRuns, errors.YearContradictsDates, errors.NotVotedOnPaper),
+    *(errors.DossierDestroyed, errors.StillKept, errors.KeptForGood, errors.ComplaintUnsettled),
+    # scores
+    *(errors.NotAMember, errors.OwnScore, errors.CheckedByAnother, errors.ScoreMissing, errors.NothingToDispute),
+    *(errors.ScoredByTable, errors.NoScoreTable, errors.ScoresSettled),
+    # votes
+    *(errors.NoCandidates, errors.BallotClosed, errors.SecondBallotDue, errors.NoSecondBallot, errors.NotInTheChair),
+    *(errors.PaperCountPending, errors.OwnPaperCount, errors.SittingNotYet, errors.StandInsNotAllowed),
+    *(errors.ListVotedOn, errors.NotByItem, errors.ItemOpen, errors.ItemCounted),
+    *(errors.NotASeat, errors.NotAbsent, errors.AlreadyVoted),
+    # decisions
+    *(errors.NotTheSigner, errors.NotAGrant, errors.LastRecipient, errors.NotPublished, errors.CannotPublish),
+    *(errors.NotOnPaper, errors.EntryOfOtherSigner, errors.AnnulmentPending, errors.NoAnnulmentPending),
+)
+"""Any other refusal of a trial may be due to a placeholder, so its act counts as possible."""
+
+_REFUSALS_OF_EMPTY_FIELD = (errors.ReasonMissing, errors.ScanMissing, errors.PaperNotAttached, errors.StandInIncomplete)
+_TEXT = "-"
+_FILE = DocumentReference("", 0, "application/pdf")
+_EMPTY_BY_MARKER = {"reason": "", "remark": "", "file": None}
+_FAR_AHEAD = timedelta(days=36_500)
+
+
+@dataclass(frozen=True)
+class Trial:
+    """An actor's attempts on one case, which change nothing."""
+
+    case: AnyCase
+    actor: Actor
+    at: datetime
+    rulebook: Rulebook
+    looked_up: Mapping[str, object]
+    """Values for the requests' `LookedUp` fields, by name."""
+
+    def list_possible_requests(self) -> Iterator[Request[Any]]:
+        """Yield the requests that some input makes acceptable: one for each unit, item or hold that they can name."""
+        for kind in REQUESTS_BY_CASE[type(self.case)]:
+            if _is_allowed_at(kind, self.case.stage) or self._numbers_first(kind):
+                for request in self._build_requests(kind):
+                    if self._is_possible(request):
+                        yield request
+
+    def list_needed_options(self, request: Request[Any]) -> Iterator[str]:
+        """Yield the names of the reasons and files without which this case refuses the request."""
+        for name, marker in map_field_markers(type(request)).items():
+            if marker in _EMPTY_BY_MARKER:
+                emptied: Any = {name: _EMPTY_BY_MARKER[marker]}
+                if self._is_refused(replace(request, **emptied), _REFUSALS_OF_EMPTY_FIELD):
+                    yield name
+
+    def _numbers_first(self, kind: type[Request[Any]]) -> bool:
+        """Return whether this is the issue of a decision without a number, which gives it one first."""
+        return kind is of_decision.Issue and self.case.stage is DecisionStage.SIGNED
+
+    def _is_possible(self, request: Request[Any]) -> bool:
+        if self._numbers_first(type(request)):
+            request = of_decision.Number(request.actor)
+        if isinstance(request, of_decision.HandInSigned) and not getattr(self.case, "paper", None):
+            return False
+        has_no_input = isinstance(request, of_round.ConfirmPaperCount | of_sitting.ConfirmPaperCount)
+        return not self._is_refused(request, (errors.DomainError,) if has_no_input else _REFUSALS_OF_ANY_INPUT)
+
+    def _is_refused(self, request: Request[Any], refusals: tuple[type[errors.DomainError], ...]) -> bool:
+        """Return whether one of these refusals is raised. Both checks run, since a placeholder may fail the first."""
+        for check in (
+            partial(request.validate_and_apply, self.case, request.to_act("", self.at), self.rulebook),
+            partial(request.check_before_accepting, self.case, self.at),
+        ):
+            try:
+                check()
+            except errors.DomainError as refusal:
+                if isinstance(refusal, refusals):
+                    return True
+        return False
+
+    def _build_requests(self, kind: type[Request[Any]]) -> Iterator[Request[Any]]:
+        markers, hints = map_field_markers(kind), map_input_field_types(kind)
+        known = {name: value for name, value in self.looked_up.items() if markers.get(name) == LookedUp}
+        choices = {name: self._list_choices(kind, name, hints[name]) for name in _list_fields_to_fill(kind)}
+        actor = replace(self.actor, is_unproved=False)  # a passkey is asked for when the act is sent
+        for values in product(*choices.values()):
+            inputs: dict[str, Any] = known | dict(zip(choices, values, strict=True))
+            yield kind(actor, **inputs)
+
+    def _list_choices(self, kind: type[Request[Any]], name: str, hint: Any) -> list[Any]:
+        """List the values to try in a field: those that the case has for it, or else a placeholder."""
+        case = self.case
+        if hasattr(kind, "endpoint") and name == kind.endpoint.parameter:
+            return [*kind.list_path_values(case)]
+        if isinstance(case, BlocRound) and (choices := self._list_round_choices(case, kind, name)) is not None:
+            return choices
+        match case, name:
+            case Sitting() as sitting, "member_id":
+                return [seat.account_id for seat in sitting.voting]
+            case Sitting() as sitting, "present":
+                council: Any = self.looked_up.get("council")
+                members = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting)
+                return [sitting.present if kind is of_sitting.CorrectPresence else members]
+            case Decision() as decision, "nomination_id":
+                return [one.nomination_id for one in decision.standing[:1]]
+            case _, "held_at":
+                return [self.at]
+        return [self._build_placeholder(hint)]
+
+    def _list_round_choices(self, round_: BlocRound, kind: type[Request[Any]], name: str) -> list[Any] | None:
+        units = [line.unit_id for line in round_.scores]
+        match name:
+            case "unit_id":
+                return units
+            case "by_unit_id":
+                own = {*self.actor.scopes(Role.UNIT_OFFICER, self.at), round_.leader_unit_id, round_.deputy_unit_id}
+                return [one for one in units if one in own]
+            case "leader_unit_id":
+                return [round_.deputy_unit_id]
+            case "deputy_unit_id":
+                return [round_.leader_unit_id]
+            case "table_version":
+                return [round_.table.version if round_.table else 0]
+            case "finals" if kind is sheets.AdoptSheets:
+                return [tuple(FinalSheet(one, (), _TEXT) for one in units)]
+            case "finals":
+                return [tuple(FinalScore(one, Decimal(0), _TEXT) for one in units)]
+        return None
+
+    def _build_placeholder(self, hint: Any) -> Any:
+        if get_origin(hint) is Annotated:
+            return _FILE if hint.__metadata__[0] == "file" else self._build_placeholder(get_args(hint)[0])
+        if get_origin(hint) is tuple:
+            return (_TEXT,) if get_args(hint)[0] is str else ()
+        if isinstance(hint, type) and issubclass(hint, Enum):
+            return next(iter(hint))
+        by_type: dict[type, object] = {str: _TEXT, bool: True, int: 1, Decimal: Decimal(0)}
+        return (by_type | {datetime: self.at + _FAR_AHEAD, date: to_local_date(self.at)}).get(hint, {})
+
+
+@cache
+def _is_allowed_at(kind: type[Request[Any]], stage: str) -> bool:
+    return any(row.act is kind.act and stage in row.at for row in kind.procedure.transitions)
+
+
+@cache
+def _list_fields_to_fill(kind: type[Request[Any]]) -> tuple[str, ...]:
+    """List a request's required fields, and its reasons and files, which some cases require."""
+    markers, inputs = map_field_markers(kind), map_input_field_types(kind)
+    required = {one.name for one in fields(kind) if one.default is MISSING and one.default_factory is MISSING}
+    return tuple(name for name in inputs if name in required or markers.get(name) in _EMPTY_BY_MARKER)

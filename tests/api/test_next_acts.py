@@ -1,0 +1,115 @@
+"""A program learns from a case what it can do, and from the short list who has each case."""
+
+import pytest
+
+from api.web.openapi import load_openapi_document
+from suyton.domain.request import REQUEST_CLASSES
+from tests.api.callers import API, format_days_ahead, sign_in_client
+from tests.api.nominations.stages import BLOC_UNITS, LEADER, UNIT, advance_nomination, create_nomination_at
+from tests.fixtures.service import run_service
+from tests.fixtures.temporal import running_dev_server
+from tests.support.papers.paper_office import send_with_retries
+from tests.support.papers.plain_papers import SECRET
+
+pytestmark = pytest.mark.slow
+
+OPERATIONS = {spec["operationId"] for path in load_openapi_document()["paths"].values() for spec in path.values()}
+
+
+@pytest.fixture
+async def service(tmp_path):
+    """A service of its own, because a bloc has only one round a year."""
+    async with running_dev_server() as server, run_service(server.client, tmp_path) as service:
+        yield service
+
+
+class Program:
+    def __init__(self, client):
+        self._client = client
+
+    async def map_acts(self, login, case):
+        acts = (await (await sign_in_client(self._client, login)).read(case))["next_acts"]
+        assert acts == sorted(acts, key=lambda one: not one["is_due"])
+        assert {one["operation_id"] for one in acts} <= OPERATIONS
+        return {one["act"]: one for one in acts}
+
+    async def list_acts(self, login, case):
+        """Return the names of the due acts and of the optional ones."""
+        acts = (await self.map_acts(login, case)).values()
+        return tuple(" ".join(one["act"] for one in acts if one["is_due"] is is_due) for is_due in (True, False))
+
+    async def do(self, login, case, act, **fields):
+        """Send exactly the fields that the link requires."""
+        link = (await self.map_acts(login, case))[act]
+        body = (link["body"] or {}) | fields
+        assert body.keys() == set(link["required_fields"])
+        answer = await send_with_retries(
+            await sign_in_client(self._client, login), link["href"].removeprefix(API), body
+        )
+        assert answer.is_success, answer.text
+        return answer.json()
+
+    async def check_other_acts_are_refused(self, login, case):
+        noun, listed = case.split("/")[1].removesuffix("s"), await self.map_acts(login, case)
+        user = await sign_in_client(self._client, login)
+        for (of, act), kind in REQUEST_CLASSES.items():
+            if of == noun and act not in listed and "endpoint" in vars(kind) and not kind.endpoint.parameter:
+                assert (await user.act(case + kind.endpoint.path, dict(kind.example))).is_client_error, act
+
+
+async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonymous_client):
+    client, program, office = anonymous_client, Program(anonymous_client), "so-noi-vu"
+    found = await create_nomination_at(client, "in_bloc")
+    case, round_ = f"/nominations/{found['id']}", f"/rounds/{found['round_id']}"
+
+    assert await program.list_acts(UNIT, case) == ("submit_self_score", "withdraw")
+    await program.do(UNIT, round_, "submit_self_score", score=95)
+    assert await program.list_acts(UNIT, round_) == ("", "propose submit_self_score")
+    await program.do(LEADER, round_, "cross_check_score", score=95)
+    await program.do(LEADER, round_, "extend_scoring", until=format_days_ahead(3), reason="Chờ hai đơn vị")
+    await program.do(LEADER, round_, "take_back_round_act")
+    await program.check_other_acts_are_refused(LEADER, round_)
+
+    await advance_nomination(client, found["id"], "in_ballot")
+    assert "take_back_round_act" in await program.map_acts(LEADER, round_)
+    ballot = (await program.map_acts(UNIT, round_))["cast"]["href"].removeprefix(API)
+    for unit in BLOC_UNITS:
+        await (await sign_in_client(client, unit)).do(ballot, {"choices": {}, "rest": "yes"})
+        assert "take_back_round_act" not in await program.map_acts(LEADER, round_)
+
+    found = await advance_nomination(client, found["id"], "in_council")
+    sitting = f"/sittings/{found['sitting_id']}"
+    assert await program.list_acts("thu-ky", sitting) == (
+        "record_presence",
+        "enter_paper_count set_aside_item postpone cancel take_back_sitting_act",
+    )
+    assert "minutes" in (await program.map_acts("thu-ky", sitting))["enter_paper_count"]["required_fields"]
+    await program.check_other_acts_are_refused("thu-ky", sitting)
+
+    await advance_nomination(client, found["id"], "awaiting_decision")
+    draft = await program.do(office, case, "place_on_decision", title="Tặng Bằng khen", signer_id="pho-chu-tich")
+    decision = f"/decisions/{draft['id']}"
+    assert await program.list_acts("pho-chu-tich", decision) == ("sign", "prepare send_back")
+    assert await program.list_acts(office, decision) == ("", "prepare word_merit reassign take_back_draft")
+    await program.do("pho-chu-tich", decision, "sign", secret=SECRET)
+    assert await program.list_acts(UNIT, case) == ("", "")
+    assert await program.list_acts("van-thu", decision) == ("issue", "number")
+    await program.do("van-thu", decision, "issue", secret=SECRET)
+    await program.do("van-thu", decision, "publish_decision")
+    assert await program.list_acts("van-thu", decision) == ("", "unpublish_decision")
+    assert await program.list_acts("van-thu", case) == ("", "keep_dossier")
+    assert await program.list_acts(office, decision) == ("", "correct cancel_award")
+    await program.check_other_acts_are_refused("van-thu", decision)
+
+
+async def test_the_short_list_says_what_each_summary_says(anonymous_client):
+    client = anonymous_client
+    readers = [await sign_in_client(client, login) for login in ("so-noi-vu", UNIT)]
+
+    for stage in ("in_ballot", "in_council", "in_signing"):
+        await create_nomination_at(client, stage)
+    for reader in readers:
+        rows = await reader.read_list("/nominations/overview", is_closed=False, page_size=2)
+        assert [one["id"] for one in rows] == [one["id"] for one in await reader.read_list("/nominations")]
+        for row in rows:
+            assert row["waiting_for"] == (await reader.read(f"/nominations/{row['id']}/summary"))["waiting_for"] != []
