@@ -109,7 +109,10 @@ async def test_the_short_list_says_what_each_summary_says(anonymous_client):
     for stage in ("in_ballot", "in_council", "in_signing"):
         await create_nomination_at(client, stage)
     for reader in readers:
-        rows = await reader.read_list("/nominations/overview", is_closed=False, page_size=2)
+        first = await reader.read("/nominations/overview", is_closed=False, page_size=2)
+        rows = first["items"] + await reader.read_list(
+            "/nominations/overview", is_closed=False, cursor=first["next_cursor"]
+        )
         assert [one["id"] for one in rows] == [one["id"] for one in await reader.read_list("/nominations")]
         for row in rows:
             assert row["waiting_for"] == (await reader.read(f"/nominations/{row['id']}/summary"))["waiting_for"] != []
