@@ -49,6 +49,7 @@ _SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQU
 
 _USUAL_FIELDS: Mapping[str, tuple[str, ...]] = {
     "nominations-propose": ("dossier",),
+    "nominations-resubmit": ("dossier",),
     "rounds-break_tie": ("nomination_ids",),
     "sittings-break_tie": ("nomination_ids",),
     "decisions-sign": ("secret",),
