@@ -68,8 +68,8 @@ ROUTE_SECTIONS: Mapping[str, Sequence[tuple[str, Role | None]]] = {
         ("decisions-issue", Role.RECORDS_CLERK),
     ),
     "Follow cases": (
-        ("nominations-overview", None),
         ("nominations-list", None),
+        ("nominations-overview", None),
         ("nominations-get", None),
         ("events-list", None),
     ),
@@ -195,8 +195,9 @@ def _keep_only_walkthrough_operations(document: Json) -> None:
             tags[operation_id].append(section)
             callers[operation_id] += [Wording.load().get_label("en", "role", role)] if role else []
             who = f" ({' or '.join(callers[operation_id])})" if role else ""
-            # Swagger UI follows the order of the paths, so a path that is used again moves to the end.
-            paths[path] = paths.pop(path, {})
+            # Swagger UI follows the order of the paths, so an operation that is used again moves to the end.
+            if method in paths.setdefault(path, {}):
+                paths[path] = paths.pop(path)
             paths[path][method] = spec | {"tags": tags[operation_id], "summary": spec["summary"] + who}
     del document["webhooks"]
     document |= {"paths": paths, "tags": [{"name": one} for one in sections]}

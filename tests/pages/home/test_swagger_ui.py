@@ -28,6 +28,7 @@ async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(cl
         [one["operationId"] for one in list_operations(route) if tag["name"] in one["tags"]] for tag in route["tags"]
     ]
     assert shown == [[name for name, _ in steps] for steps in ROUTE_SECTIONS.values()]
+    assert {"nominations-list", "nominations-overview", "events-list"} <= {one for some in shown for one in some}
     published = (await client_without_temporal.get("/openapi.json", follow_redirects=True)).json()
     assert every["paths"].keys() == published["paths"].keys()
     assert TOKEN_PATH not in json.dumps(published), "the published document must stay as it is"
