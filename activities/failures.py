@@ -9,7 +9,7 @@ from temporalio import activity
 from temporalio.exceptions import ApplicationError, ApplicationErrorCategory
 
 from activities.compatibility import RELEASED_NAMES
-from suyton.domain.errors import ALL_ERRORS, DomainError, StaleRevision
+from suyton.domain.errors import ACTS_LOST, ALL_ERRORS, DomainError, StaleRevision
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -44,7 +44,8 @@ def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
 
 def is_stale(failure: BaseException) -> bool:
     """Return whether the database refused a write because the workflow's state is older than the stored case."""
-    return isinstance(find_refusal_in_causes(failure), StaleRevision)
+    refusal = find_refusal_in_causes(failure)
+    return isinstance(refusal, StaleRevision) and refusal.facts.get("variant") != ACTS_LOST
 
 
 @contextmanager

@@ -36,6 +36,7 @@ from api.services.files import FileAccess, PublicFileVerifier, store_upload
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
+from api.services.temporal.losses import LossWatch
 from api.services.temporal.reconciler import Reconciler
 from api.services.temporal.relay import MessageRelay
 from api.services.temporal.repairs import WorkflowRepairer
@@ -145,6 +146,7 @@ class Container:
                 *tasks_of_acts,
                 MessageRelay(database.messages, repairs),
                 reconciler,
+                LossWatch(repairs.losses),
                 DraftTaskRefresher(database.unsigned_drafts),
                 DepartedVoterSignaller(database.case_queries, client),
                 MemberWatch(database),

@@ -243,7 +243,7 @@ class ServiceChecks(ExitStack):
             yield _build_diagnosis(Severity.UNCHECKED, "api_away", urls)
             return
         for code, message in problems.items():
-            if code not in self._reported_problems:
+            if code not in {*self._reported_problems, "acts_lost"}:  # the check of the workflows reports that
                 yield Diagnosis(Severity.WARNING, message)
 
     def _check_pages(self) -> Iterable[Diagnosis]:
@@ -285,6 +285,8 @@ class ServiceChecks(ExitStack):
         tells_portal = self._read_running_settings().portal_file is not None
         if missing := self._run(list_missing_schedules(self._get_client(), tells_portal=tells_portal)):
             yield _build_diagnosis(Severity.WARNING, "schedules_missing", missing, count=len(missing))
+        if loss := self._run(repairs.losses.describe_without_recording()):
+            yield Diagnosis(Severity.DAMAGED, format_console_message("condition.acts_lost", since=loss.acts[0].at))
         gaps = self._run(repairs.list_out_of_sync_cases())
         by_advice: dict[str, list[str]] = {}
         for one in gaps:

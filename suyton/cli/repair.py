@@ -17,7 +17,7 @@ from api.services.temporal.full_repair import (
     repair_all,
     wait_for_pending_messages_and_counts,
 )
-from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
+from api.services.temporal.repairs import GAPS_NEEDING_DECISION, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
@@ -26,6 +26,7 @@ from suyton.adapters.temporal.connection import connect_from_settings
 from suyton.adapters.temporal.worker_status import list_key_ids, list_worker_statuses
 from suyton.cli.base import CommandGroup, exit_on_errors, format_console_message, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
+from suyton.cli.loss_report import format_loss
 from suyton.cli.production import load_and_store_rulebooks, run_on_database
 from suyton.cli.service_settings import read_running_service_settings
 from suyton.process import CannotStart
@@ -51,7 +52,8 @@ SILENT_ADVICE = """If a workflow still does not answer in a minute, read the wor
 If that does not help, `suyton repair --by-register` restarts it from the database."""
 STALLED_ADVICE = """The others are still not in order. Read the workers' log for their ids, then run `suyton repair` again.
 If a workflow stays behind the database, `suyton repair --by-register` restarts it."""
-GAPS_NEEDING_DECISION = frozenset({Gap.AHEAD, Gap.CASE_LOST, Gap.RULES_LOST, Gap.SILENT})
+LOSSES = frozenset({Gap.AHEAD, Gap.CASE_LOST})
+"""A restart does not repair these. The report lists the lost acts instead."""
 
 WORKER_WITHIN_SECONDS = 30
 
@@ -62,7 +64,7 @@ WORKER_WITHIN_SECONDS = 30
     "--by-register",
     "trust_database",
     is_flag=True,
-    help="Also restart workflows that do not answer, or have acts that the database lacks. Those acts are lost.",
+    help="Also restart workflows that do not answer, or have acts that the database lacks. It lists those acts, and notifies their authors.",
 )
 @var_option
 @click.pass_context
@@ -115,7 +117,7 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         except WorkflowFailureError as error:
             raise CannotStart(format_console_message("condition.worker_away")) from error
     sys.stdout.writelines(f"{line}\n" for line in format_repair_report(report, dry_run=dry_run))
-    return int(bool(report.remaining or report.keyless_ballots))
+    return int(bool(report.remaining or report.keyless_ballots or (report.loss and not report.loss.is_accepted)))
 
 
 async def _report_without_repairing(database: Database, repairs: WorkflowRepairer) -> RepairReport:
@@ -124,7 +126,8 @@ async def _report_without_repairing(database: Database, repairs: WorkflowRepaire
         *await asyncio.to_thread(list_pending_messages_and_counts, database),
     )
     found += await asyncio.to_thread(find_lists_with_missing_messages, database)
-    return RepairReport(found, found, keyless_ballots=await repairs.list_ballots_without_key())
+    keyless, loss = await repairs.list_ballots_without_key(), await repairs.losses.describe_without_recording()
+    return RepairReport(found, found, keyless_ballots=keyless, loss=loss)
 
 
 async def repair_cases(
@@ -163,7 +166,9 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
         yield f"{count + len(unrepaired)} cases differ, {count} of them were repaired."
     if ended := sum(one.gap is Gap.CASE_LOST for one in repaired):
         yield f"{ended} workflows were ended, because the database lacks their cases."
-    if (kinds - {Gap.SILENT}) & GAPS_NEEDING_DECISION:
+    if report.loss and not report.loss.is_accepted:
+        yield format_console_message("console.loss.advice")
+    elif (kinds - {Gap.SILENT}) & GAPS_NEEDING_DECISION:
         yield UNREPAIRED_ADVICE
     elif Gap.SILENT in kinds:
         yield SILENT_ADVICE
@@ -173,7 +178,8 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
     keyless = "console.ballot_without_key" if dry_run else "console.ballot_being_voided"
     yield from (format_console_message(keyless, ballot=one) for one in report.keyless_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
-    yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired)
+    yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired if one.gap not in LOSSES)
+    yield from format_loss(report.loss) if report.loss else ()
 
 
 def describe_gap(found: CaseGap) -> str:

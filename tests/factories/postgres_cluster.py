@@ -143,6 +143,19 @@ class Cluster:
             with suppress(ProcessLookupError):
                 os.kill(pid, number)
 
+    def copy_to_standby(self) -> None:
+        """Copy the data as it is now. The server is killed meanwhile."""
+        self.kill()
+        subprocess.run(["cp", "-a", self._data, self._data.with_name("standby")], check=True)
+        self.start()
+
+    def fail_over(self) -> None:
+        """Kill the server, and go on with the standby's copy at the same address."""
+        self.kill()
+        shutil.rmtree(self._data)
+        self._data.with_name("standby").rename(self._data)
+        self.start()
+
     def has_ended(self) -> bool:
         return self._server.poll() is not None
 

@@ -1,4 +1,4 @@
-"""``make faults``: simulated users work while faults are injected, and a checker runs afterwards.
+"""``make faults``: simulated users work while faults are injected, the database fails over, and a checker runs.
 
 Usage: ``python -m tests.faults SEED MINUTES [FOLDER]``
 
@@ -16,7 +16,7 @@ from pathlib import Path
 
 from suyton.process import flush_and_exit
 from tests.factories.workload import Workload
-from tests.faults import checker
+from tests.faults import checker, failover
 from tests.faults.machinery import DISK, ServiceUnderFaults, service_under_faults
 from tests.faults.people import CREWS, Crowd, Doors
 from tests.faults.plan import SERVICE, Fault, plan
@@ -75,16 +75,19 @@ def run(seed: int, minutes: float, folder: Path) -> int:
     folder.mkdir(parents=True)
     faults = plan(seed, minutes)
     (folder / "plan.txt").write_text("".join(f"{fault}\n" for fault in faults), "utf-8")
-    shape = Workload(blocs=CREWS + int(minutes * BLOCS_A_MINUTE), units=3, members=3)
+    blocs = CREWS + int(minutes * BLOCS_A_MINUTE)
+    shape = Workload(blocs=blocs + failover.BLOCS, units=3, members=3)
     journal = folder / "journal.jsonl"
     print(f"Seed {seed}, {minutes:g} minutes, {len(faults)} faults; all is kept in {folder}.")
     with service_under_faults(shape, folder) as service:
         with Doors(service.doors, journal, seed) as site:
-            crowd = Crowd(site, shape)
+            crowd = Crowd(site, shape, blocs)
             crowd.go_to_work()
             strike(service, faults, minutes * 60)
             print("All is well again; everyone finishes what they began.", flush=True)
             crowd.go_home()
+            print("The database fails over to an older copy.", flush=True)
+            failover.fail_over(service, site, crowd, lost_bloc=blocs, other_bloc=blocs + 1)
         print(f"Ended by itself and started again: {dict(service.ended) or 'nothing'}", flush=True)
         checker_args = (checker.__file__, journal, service.database_url, service.folder)
         status = subprocess.run([sys.executable, *map(str, checker_args)]).returncode

@@ -14,7 +14,7 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from datetime import UTC
+from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -45,13 +45,24 @@ class Evidence:
         return self.ask("SELECT * FROM audit_entries ORDER BY chain, sequence")
 
     @cached_property
+    def failover(self) -> tuple[int, int]:
+        """The journal's lines at which the database was copied, and put back to that copy."""
+        copied, put_back = (place for place, line in enumerate(self.journal) if "failover" in line)
+        return copied, put_back
+
+    @cached_property
     def receipts(self) -> list[Row]:
-        """Each answer that acknowledged an act, with the chain that it names."""
-        return [
-            line | {"chain": line["told"].get("chain") or f"ballot:{line['told']['ballot_id']}"}
-            for line in self.journal
-            if line.get("key") and line.get("status", 500) < 300
-        ]
+        """Each answer that acknowledged an act, except those that the failover was meant to lose."""
+        copied, put_back = self.failover
+        return list_receipts(self.journal[:copied] + self.journal[put_back:])
+
+
+def list_receipts(lines: list[Row]) -> list[Row]:
+    return [
+        line | {"chain": line["told"].get("chain") or f"ballot:{line['told']['ballot_id']}"}
+        for line in lines
+        if line.get("key") and line.get("status", 500) < 300
+    ]
 
 
 def lost(evidence: Evidence) -> Iterator[str]:
@@ -61,6 +72,29 @@ def lost(evidence: Evidence) -> Iterator[str]:
         receipt = line["told"]
         if (line["chain"], receipt["sequence"], receipt["hash"]) not in there:
             yield f"{line['by']} {line['key']}: not at {line['chain']} {receipt['sequence']}"
+
+
+def misreported(evidence: Evidence) -> Iterator[str]:
+    """The repair names each act on a case that the failover lost, and no other fault makes it name one."""
+    copied, put_back = evidence.failover
+    told = {line["told"]["hash"]: line for line in list_receipts(evidence.journal[copied:put_back])}
+    reported = {row["hash"]: row for row in evidence.ask("SELECT * FROM lost_acts WHERE accepted_at IS NOT NULL")}
+    if not reported:
+        yield "no lost act was reported"
+    for hash_, line in told.items():
+        if hash_ not in reported and not line["chain"].startswith("ballot:"):
+            yield f"{line['by']} {line['key']}: lost, but not reported"
+    copied_at = datetime.fromisoformat(evidence.journal[copied]["at"])
+    yield from (f"{row['chain']} {row['key']}: a false alarm" for row in reported.values() if row["at"] < copied_at)
+
+
+def renumbered(evidence: Evidence) -> Iterator[str]:
+    """A number that was given before the failover belongs to a decision for the same recipient afterwards."""
+    rows = evidence.ask("SELECT number, state->'recipients'->0->>'nomination_id' AS first FROM decisions")
+    now = {row["number"]: row["first"] for row in rows}
+    for number, first in evidence.journal[evidence.failover[1]]["numbers"].items():
+        if now.get(number) != first:
+            yield f"{number}: given for {first}, and then for {now.get(number)}"
 
 
 def doubled(evidence: Evidence) -> Iterator[str]:
@@ -237,6 +271,8 @@ QUESTIONS: dict[str, Callable[[Evidence], Iterable[str]]] = {
     "unannounced": unannounced,
     "disagreeing": disagreeing,
     "lost": lost,
+    "misreported": misreported,
+    "renumbered": renumbered,
     "doubled": doubled,
     "misnumbered": misnumbered,
     "miscounted": miscounted,

@@ -171,6 +171,17 @@ class ServiceUnderFaults:
         self._cluster.dump(folder / "register.sql")
         copy_in_use(self._engine, folder / "temporal.db")
 
+    def copy_database(self) -> None:
+        self._cluster.copy_to_standby()
+
+    def put_database_back(self) -> None:
+        self._cluster.fail_over()
+
+    def accept_loss(self) -> str:
+        """Repair as ``docs/the-service-is-down.md`` says for a failover, and return what the command printed."""
+        self._expect(1, "repair")
+        return self._expect(0, "repair", "--by-register")
+
     def _restore_temporal(self) -> None:
         """Restore Temporal's backup and compare the stores: ``docs/the-service-is-down.md``."""
         if not self._backup.exists():  # on a full disk there was none
@@ -206,9 +217,10 @@ class ServiceUnderFaults:
     def _start_until_done(self, command: str, *arguments: str) -> None:
         self._started.start(command, ["sh", "-c", UNTIL_DONE, *suyton(command, *arguments)])
 
-    def _expect(self, status: int, *arguments: str) -> None:
+    def _expect(self, status: int, *arguments: str) -> str:
         ended = self.run(*arguments)
         assert ended.returncode == status, f"{arguments}: {ended.stdout}{ended.stderr}"
+        return ended.stdout
 
 
 def fill(ballast: Path) -> None:

@@ -41,6 +41,7 @@ class Doors(Site):
         self.done_at = 0.0
         """When the latest act was done; 0 before the first."""
         self._seconds_left = float("inf")
+        self.has_been_refused_a_number = threading.Event()
 
     def close(self) -> None:
         """Hang up; tokens run out by themselves."""
@@ -50,6 +51,9 @@ class Doors(Site):
         person = super().get_or_sign_in_user(login)
         self._logins[person.headers["Authorization"]] = login
         return person
+
+    def forget_tokens(self) -> None:
+        self._people.clear()
 
     def all_is_well(self) -> None:
         """From now on there is no excuse."""
@@ -90,6 +94,8 @@ class Doors(Site):
         if line["key"] or answer.is_error:
             is_json = "json" in answer.headers.get("content-type", "")
             response_body = answer.json() if is_json else answer.text
+            if path.endswith("/issue") and "acts_lost" in answer.text:
+                self.has_been_refused_a_number.set()
             later = answer.headers.get("retry-after")
             self.note(line | {"status": answer.status_code, "told": response_body, "later": later})
         return answer
@@ -118,11 +124,11 @@ class Colleagues(StoryPlayer):
 class Crowd:
     """Crews that take one bloc after another through its year, until told to take no more."""
 
-    def __init__(self, site: Doors, shape: Workload) -> None:
+    def __init__(self, site: Doors, shape: Workload, blocs: int) -> None:
         self._site = site
         self._player = Colleagues(site, "faults", lambda line: None)
         self._shape = shape
-        self._blocs = iter(range(shape.blocs))
+        self._blocs = iter(range(blocs))
         self._taking = threading.Lock()
         self._is_over = threading.Event()
         self._crews = ThreadPoolExecutor(CREWS)
@@ -146,9 +152,13 @@ class Crowd:
                 bloc = next(self._blocs, None)
             if bloc is None:
                 return
-            script = script_of(self._shape, bloc)
-            try:
-                play_bloc(self._player, script)
-                play_province(self._player, self._shape, [script], f"bloc-{bloc}")
-            except (Refused, Overdue) as stop:
-                self._site.note({"path": script.id, "gave_up": str(stop)})
+            self.play(bloc)
+
+    def play(self, bloc: int) -> None:
+        """Take one bloc through its year. Each time sends the same acts with the same keys."""
+        script = script_of(self._shape, bloc)
+        try:
+            play_bloc(self._player, script)
+            play_province(self._player, self._shape, [script], f"bloc-{bloc}")
+        except (Refused, Overdue) as stop:
+            self._site.note({"path": script.id, "gave_up": str(stop)})

@@ -83,6 +83,7 @@ class SigningActs:
         If it is not recorded, raise a DomainError if the province's signing mode or the final check forbids the
         act.
         """
+        self._sender.check_no_acts_lost(sent_act)
         # Load the case before the receipt, or a concurrent retry could cause a false refusal.
         decision = self._sender.load_case(sent_act)
         if receipt := self._sender.find_receipt(sent_act):

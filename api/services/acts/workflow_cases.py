@@ -15,7 +15,7 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import REQUESTS_AFTER_ISSUE
-from suyton.domain.errors import Unsettled
+from suyton.domain.errors import DomainError, Unsettled
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.ports import Rulebooks
@@ -34,6 +34,13 @@ class WorkflowActs:
 
     async def send_act(self, act: SentAct) -> Receipt:
         """Send an act to its workflow, restarting the workflow if the case is closed."""
+        try:
+            return await self._send_act(act)
+        except DomainError:  # whatever it says may be due to acts that the database has lost
+            await run_in_threadpool(self.sender.check_no_acts_lost, act)
+            raise
+
+    async def _send_act(self, act: SentAct) -> Receipt:
         act = replace(act, request=await self.enricher.enrich_request(act))
         stored, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
         if is_new and act.request.actor.has_inherited_roles:

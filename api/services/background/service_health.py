@@ -5,7 +5,7 @@ import math
 import re
 import shutil
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -96,7 +96,7 @@ class ServiceHealth:
                     self.check_temporal(polled_after=self._began_at),
                     run_in_threadpool(self.check_disk_space),
                 )
-                self._found = (*database, *(temporal or self._check_reconciler()), *disk)
+                self._found = (*database, *(temporal or self._check_workflows(database)), *disk)
                 self._looked_at = time.monotonic()
                 self._update_health_metrics()
             return self._found
@@ -144,9 +144,10 @@ class ServiceHealth:
             for code in sorted({problem for problem in problems.values() if problem})
         )
 
-    def _check_reconciler(self) -> Iterator[HealthProblem]:
-        if self._reconciler and (stuck := self._reconciler.stuck_cases):
-            yield HealthProblem("workflows_stuck", {"count": len(stuck)}, stuck)
+    def _check_workflows(self, of_database: Iterable[HealthProblem]) -> Iterator[HealthProblem]:
+        lost = (chain for one in of_database if one.code == "acts_lost" for chain in one.named)
+        if stuck := sorted({*lost, *(self._reconciler.stuck_cases if self._reconciler else ())}):
+            yield HealthProblem("workflows_stuck", {"count": len(stuck)}, tuple(stuck))
         if self._reconciler and (count := self._reconciler.cases_left):
             yield HealthProblem("workflows_healing", {"count": count})
 
@@ -155,6 +156,7 @@ class ServiceHealth:
             if self._database.case_queries.is_database_ready():
                 return (
                     *self.check_database_writable(),
+                    *self.check_lost_acts(),
                     *self.check_audit_log(),
                     *self.check_certificates(),
                     *self.check_portal_backlog(),
@@ -167,6 +169,10 @@ class ServiceHealth:
     def check_database_writable(self) -> Iterator[HealthProblem]:
         if is_read_only(self._database.engine):
             yield HealthProblem("register_read_only")
+
+    def check_lost_acts(self) -> Iterator[HealthProblem]:
+        if lost := self._database.lost_acts.list_unaccepted():
+            yield HealthProblem("acts_lost", {"since": lost[0].at}, tuple(sorted({one.chain for one in lost})))
 
     def check_audit_log(self) -> Iterator[HealthProblem]:
         since = self._began_at
@@ -286,7 +292,7 @@ class ServiceHealth:
 
 
 class AdministratorNotifier(PeriodicTask):
-    """Shows administrators a notice for each backup or audit log problem, until the problem is resolved."""
+    """Shows administrators a notice for lost acts and each problem of backups or the audit log, until the problem is resolved."""
 
     name = "administrator_notices"
     pause_seconds = 60.0
@@ -300,7 +306,7 @@ class AdministratorNotifier(PeriodicTask):
         await run_in_threadpool(self._sync_notices)
 
     def _sync_notices(self) -> None:
-        problems = (*self._health.check_audit_log(), *self._health.check_backups())
+        problems = (*self._health.check_lost_acts(), *self._health.check_audit_log(), *self._health.check_backups())
         self._jobs.sync_notices(one.code for one in problems)
 
 

@@ -2,11 +2,13 @@
 
 import asyncio
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from time import monotonic
 
 from api.services.temporal.relay import MessageRelay
-from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
+from api.services.temporal.repairs import GAPS_NEEDING_DECISION, REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.lost_acts import Loss
 from suyton.adapters.threads import run_in_threadpool
 
 STALLED_SECONDS = 20.0
@@ -22,6 +24,8 @@ class RepairReport:
     """The ballots that the repair has voided, because their key is gone."""
     keyless_ballots: tuple[str, ...] = ()
     """Those that are not void yet."""
+    loss: Loss | None = None
+    """What the database has lost, if anything."""
 
 
 def list_pending_messages_and_counts(database: Database) -> tuple[CaseGap, ...]:
@@ -39,8 +43,9 @@ def list_pending_messages_and_counts(database: Database) -> tuple[CaseGap, ...]:
 async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_database: bool = False) -> RepairReport:
     """Repair every case that can be repaired without losing an act.
 
-    With ``trust_database``, also discard the acts that are in Temporal but not in the database.
+    With ``trust_database``, also accept the loss of the acts that are in Temporal but not in the database.
     """
+    await repairs.losses.record_all()  # before a restart ends the runs that know them
     owed = await run_in_threadpool(list_pending_messages_and_counts, database)
     voting = await run_in_threadpool(database.progress.list_voting_chains)
     without_key = await repairs.list_ballots_without_key()
@@ -48,6 +53,8 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
         await repairs.reload_and_void_keyless_ballots(chain)
     gaps = await repairs.list_out_of_sync_cases()
     for one in gaps:
+        if one.gap in GAPS_NEEDING_DECISION:  # Temporal's listings lag
+            await repairs.losses.record_case(one.chain)
         if trust_database and one.gap is not Gap.BUSY:
             await repairs.restart_workflows([one])
         elif one.gap in REPAIRABLE_GAPS:
@@ -60,7 +67,10 @@ async def repair_all(database: Database, repairs: WorkflowRepairer, *, trust_dat
     remaining = await repairs.find_sync_gaps(one.chain for one in differing)
     keyless = without_key and await repairs.list_ballots_without_key()
     void = tuple(one for one in without_key if one not in keyless)
-    return RepairReport((*gaps, *owed), (*remaining, *still_owed), void, keyless)
+    loss = await run_in_threadpool(database.lost_acts.describe_loss)
+    if loss and trust_database and not any(one.gap in {Gap.AHEAD, Gap.BUSY} for one in remaining):
+        loss = await run_in_threadpool(database.lost_acts.accept, loss, datetime.now(UTC))
+    return RepairReport((*gaps, *owed), (*remaining, *still_owed), void, keyless, loss)
 
 
 async def wait_for_pending_messages_and_counts(database: Database, repairs: WorkflowRepairer) -> tuple[CaseGap, ...]:

@@ -13,6 +13,7 @@ from temporalio.client import Client
 
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import translate_temporal_errors
+from api.services.temporal.losses import IS_CASE
 from api.services.temporal.repairs import REPAIRABLE_GAPS, Gap, WorkflowRepairer
 from api.services.temporal.unknown_acts import list_cases_with_unknown_act
 from suyton.adapters.persistence.database import Database
@@ -32,10 +33,7 @@ STUCK_AFTER = timedelta(minutes=5)
 """A gap that lasts this long is no longer put down to a slow worker."""
 CASES_AT_ONCE = 4
 """Each waits for its worker's answer, so that a user's act never queues behind more than these."""
-RUNNING_CASES = (
-    'ExecutionStatus = "Running" AND WorkflowType IN '
-    '("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
-)
+RUNNING_CASES = f'ExecutionStatus = "Running" AND {IS_CASE}'
 
 log = logging.getLogger("suyton.reconciler")
 

@@ -30,6 +30,7 @@ from api.services.temporal.errors import (
     translate_temporal_errors,
     translate_workflow_not_found,
 )
+from api.services.temporal.losses import LossDetector
 from api.services.temporal.starts import StartOptions, StartOptionsBuilder, build_workflow_input, find_run_method
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
@@ -37,7 +38,7 @@ from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
-from suyton.domain.errors import DomainError, TemporalUnavailable, Unavailable, Unknown
+from suyton.domain.errors import DomainError, StaleRevision, TemporalUnavailable, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.signals import Message
 from suyton.ports import Rulebooks
@@ -86,6 +87,8 @@ class Gap(StrEnum):
 
 REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED})
 """The gaps where the database is complete, so that closing them needs no decision."""
+GAPS_NEEDING_DECISION = frozenset({Gap.AHEAD, Gap.CASE_LOST, Gap.RULES_LOST, Gap.SILENT})
+"""The gaps where the database may have lost acts."""
 
 
 @dataclass(frozen=True)
@@ -125,6 +128,7 @@ class WorkflowRepairer:
         self._rulebooks = rulebooks
         self._task_queue = task_queue
         self.starts = StartOptionsBuilder(client, task_queue)
+        self.losses = LossDetector(client, database, task_queue)
 
     # --- what differs --------------------------------------------------------------------------
 
@@ -220,8 +224,13 @@ class WorkflowRepairer:
     # --- why an act failed ---
 
     async def diagnose_failed_act_and_repair(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
-        """Diagnose a failed act and reconcile its case; raise TemporalUnavailable if Temporal is down."""
+        """Diagnose a failed act and reconcile its case.
+
+        Raises TemporalUnavailable if Temporal is down, and StaleRevision if the database has lost acts of the case.
+        """
         with suppress(NotRunning), translate_temporal_errors():
+            if await self._may_be_due_to_loss(chain, error):
+                await self.losses.check_case(chain)
             if isinstance(error, NotRunning):
                 return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
             if not isinstance(error, TemporalUnavailable):
@@ -229,6 +238,14 @@ class WorkflowRepairer:
             if isinstance(error.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
                 await self.restart_lost_draft(chain)
         return Obstacle.LASTING
+
+    async def _may_be_due_to_loss(self, chain: str, error: NotRunning | DomainError) -> bool:
+        if isinstance(error, NotRunning | StaleRevision):
+            return True
+        if not error.revision:  # no workflow has refused it
+            return False
+        stored = await run_in_threadpool(self._progress.get_revision_and_closed_flag, chain)
+        return stored.revision < error.revision
 
     async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
         """Classify a refusal's cause as already cleared, about to clear, or permanent.
@@ -292,6 +309,8 @@ class WorkflowRepairer:
         found = await self.find_sync_gap(chain)
         if found is not None and found.gap in REPAIRABLE_GAPS:
             await self.close_gap(found)
+        elif found is not None and found.gap in GAPS_NEEDING_DECISION:
+            await self.losses.record_case(chain)
         return found
 
     async def close_gap(self, found: CaseGap) -> None:

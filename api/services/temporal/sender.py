@@ -21,6 +21,8 @@ from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
+from suyton.domain.decision.requests.on_paper import OnPaper
+from suyton.domain.decision.requests.route import Number, Renumber
 from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES, shorten_id
 from suyton.domain.request import Request, get_request_name
 from workflows.base.ids import build_retry_update_id, build_update_id, is_workflow_case_chain
@@ -31,6 +33,10 @@ UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "Unpro
 
 ATTEMPT_DIGITS = 8
 MAX_ACT_ID_BYTES = MAX_TEMPORAL_ID_BYTES - len(build_retry_update_id("", "0" * ATTEMPT_DIGITS))
+
+
+class ReceiptNotStored(NotRunning):
+    """A run that has ended repeated the receipt of an act whose loss the operator has accepted."""
 
 
 @dataclass(frozen=True)
@@ -52,6 +58,10 @@ class SentAct:
     def is_on_list_case(self) -> bool:
         """Whether the case is a round, sitting or decision."""
         return self.request.procedure.noun != "nomination"
+
+    @property
+    def gives_number(self) -> bool:
+        return isinstance(self.request, Number | Renumber | OnPaper)
 
     @property
     def update_name(self) -> str:
@@ -80,6 +90,7 @@ class ActSender:
         self._accounts = database.accounts
         self._progress = database.progress
         self._messages = database.messages
+        self._lost_acts = database.lost_acts
         self._repairs = repairs
         self._starts = StartOptionsBuilder(client)
 
@@ -93,6 +104,10 @@ class ActSender:
 
     def load_case(self, sent_act: SentAct) -> Any:
         return self._queries.get_case(sent_act.chain)
+
+    def check_no_acts_lost(self, sent_act: SentAct) -> None:
+        """Raise StaleRevision if the act's case is known to have lost acts, and awaits its repair."""
+        self._lost_acts.check_case(sent_act.chain)
 
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
         """Wait until the pending messages of a new act's case, and of the nominations that it names, are processed.
@@ -119,6 +134,7 @@ class ActSender:
         """
         if sent_act.is_on_list_case:
             await self.wait_for_pending_updates(sent_act)
+        await self._check_before_numbering(sent_act)
         try:
             followed = None if is_new else await self._find_confirmed_receipt(sent_act)
             receipt = followed or await self._send_workflow_update(sent_act, may_repeat=True)
@@ -130,6 +146,10 @@ class ActSender:
             raise
         await self._wait_for_effects(sent_act)
         return receipt
+
+    async def _check_before_numbering(self, sent_act: SentAct) -> None:
+        if sent_act.gives_number and not await self.find_receipt_async(sent_act):
+            await self._repairs.losses.check_latest_numbers(sent_act.chain)
 
     async def _wait_for_effects(self, sent_act: SentAct) -> None:
         if sent_act.is_on_list_case:
@@ -184,6 +204,7 @@ class ActSender:
                 **_build_update_options(sent_act),
             )
 
+        await self._check_before_numbering(sent_act)
         try:
             sending = self._starts.start_with_options(sent_act.chain, case, send_update_with_start)
             receipt = await self._await_receipt(sent_act, sending)
@@ -191,6 +212,8 @@ class ActSender:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.find_receipt_async(sent_act):
                 return done
+            if isinstance(error, ReceiptNotStored) and not sent_act.attempt:
+                return await self.send_opening_act(sent_act.with_fresh_update_id(), case)
             raise errors.TemporalUnavailable() from error
         await self._wait_for_effects(sent_act)
         return receipt
@@ -200,9 +223,10 @@ class ActSender:
         """Wrap an opening act, replacing a temporary refusal with Unsettled."""
         try:
             yield
-        except errors.Unavailable:
-            raise
         except errors.DomainError as refusal:
+            if isinstance(refusal, errors.Unavailable) and not isinstance(refusal, errors.StaleRevision):
+                raise
+            await run_in_threadpool(self.check_no_acts_lost, sent_act)
             _raise_refusal_or_retry_error(
                 refusal, await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, refusal)
             )
@@ -211,7 +235,11 @@ class ActSender:
         """Await the update's receipt; raise its refusal, NotRunning or TemporalUnavailable."""
         try:
             with translate_temporal_errors(), ACTS_WAITING.track_inprogress():
-                return _check_receipt_matches_act(await pending, sent_act)
+                receipt = await pending
+                if not await self._repairs.losses.is_stored(receipt):
+                    await self._repairs.losses.check_case(sent_act.chain)
+                    raise ReceiptNotStored
+                return _check_receipt_matches_act(receipt, sent_act)
         except WorkflowUpdateFailedError as failure:
             if getattr(failure.cause, "type", None) in UNHANDLED_UPDATE_FAILURES:
                 raise NotRunning from failure

@@ -9,6 +9,7 @@ from sqlalchemy import delete, insert, or_, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.decisions.reserved_numbers import take_reserved_golden_numbers
 from suyton.adapters.persistence.decisions.signing import NumberSeries, read_last_number_of_series
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
 from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, Decision, DecisionKind, format_decision_number
@@ -37,7 +38,8 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
         return step
     last = _lock_number_series(session, new)
     if old is None:
-        numbers = _choose_golden_numbers(session, new, decision, last)
+        reserved = take_reserved_golden_numbers(session, decision, new.year)
+        numbers = reserved or _choose_golden_numbers(session, new, decision, last)
     else:
         numbers = _choose_numbers_in_other_year(session, new, decision, last)
     # Papers are often entered after later ones, so an entry never moves the series back.

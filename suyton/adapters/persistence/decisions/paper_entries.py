@@ -11,6 +11,7 @@ from suyton.adapters.persistence.audit.log import lock_audit_chain
 from suyton.adapters.persistence.decisions.changes import list_changes_to_grants
 from suyton.adapters.persistence.decisions.drafters import check_signer_is_not_drafter, find_drafter
 from suyton.adapters.persistence.decisions.final_checks import check_recipients
+from suyton.adapters.persistence.decisions.reserved_numbers import is_number_taken
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -20,7 +21,6 @@ from suyton.adapters.persistence.tables.cases import (
     DecisionPrintRow,
     DecisionRow,
     NominationRow,
-    NumberGivenRow,
 )
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
@@ -69,16 +69,9 @@ class PaperEntries(Queries):
             stored = session.get_one(DecisionRow, step.state.id).state
             check_signer_is_not_drafter(session, step, stored)
             after = check_paper_entry_step(session, step, stored).state
-            _check_number_free(session, after)
+            if is_number_taken(session, after):  # a dry run allocates no number
+                raise NumberTaken(number=after.number)
             return after
-
-
-def _check_number_free(session: Session, decision: Decision) -> None:
-    """Raise NumberTaken if another decision has this number. Dry runs need this, since they allocate no number."""
-    series = decision.province_id, get_decision_date(decision).year, decision.symbol
-    given = session.get(NumberGivenRow, (*series, int(decision.number.partition("/")[0])))
-    if given and given.decision_id != decision.id:
-        raise NumberTaken(number=decision.number)
 
 
 def _check_annullable(session: Session, issued: Decision) -> None:

@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, select, type_coerce
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
+from suyton.adapters.persistence.decisions.reserved_numbers import find_reserved_number
 from suyton.adapters.persistence.decisions.signing import NumberSeries, peek_next_number
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.queries.as_of import DatedQueries, build_state_column_as_of, select_case_states_as_of
@@ -126,7 +127,8 @@ class DecisionQueries(DatedQueries):
         """Return the number that the decision will get, unless the records clerk chooses another."""
         series = NumberSeries(decision.province_id, year, decision.symbol)
         with self._transactions.open_read_session() as session:
-            return format_decision_number(peek_next_number(session, series), series.symbol)
+            number = find_reserved_number(session, decision, year) or peek_next_number(session, series)
+        return format_decision_number(number, series.symbol)
 
     def find_decisions_by_id(self, ids: Iterable[str]) -> dict[str, Decision]:
         query = select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))

@@ -20,6 +20,7 @@ from suyton.adapters.persistence.audit.log import (
     read_chain_entries,
 )
 from suyton.adapters.persistence.decisions.changes import refresh_cited_grant_details
+from suyton.adapters.persistence.decisions.reserved_numbers import check_numbering_allowed, take_reserved_number
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.records.subject_names import find_current_nominee_names
@@ -127,13 +128,14 @@ class NumberSeries:
 def _assign_decision_number(session: Session, step: Step[Decision], year: int) -> Step[Decision]:
     """Give the decision its number; the audit entry names the numbers that were skipped."""
     decision, facts = step.state, dict(step.entry.facts)
+    check_numbering_allowed(session, decision)
     series = NumberSeries(decision.province_id, year, decision.symbol)
     previous_last = read_last_number_of_series(session, series)
     requested = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested and settings_row and settings_row.settings.is_register_shared:
         raise errors.NumberMissing()
-    number = allocate_number(session, series, decision.id, requested)
+    number = allocate_number(session, series, decision.id, take_reserved_number(session, decision, year, requested))
     if decision.is_on_paper:
         _continue_series_from_highest(session, series, previous_last)
     facts["number"] = format_decision_number(number, series.symbol)
@@ -149,8 +151,10 @@ def _correct_decision_number(session: Session, step: Step[Decision]) -> Step[Dec
     if decision.dated_on is None:
         raise errors.DocumentNotPrepared(title=decision.title)
     series = NumberSeries(decision.province_id, decision.dated_on.year, decision.symbol)
+    check_numbering_allowed(session, decision)
     session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
-    allocate_number(session, series, decision.id, int(decision.number.partition("/")[0]))
+    requested = take_reserved_number(session, decision, series.year, int(decision.number.partition("/")[0]))
+    allocate_number(session, series, decision.id, requested)
     if decision.is_on_paper:
         _continue_series_from_highest(session, series)
     return Step(decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number}))

@@ -79,6 +79,17 @@ class PublicPositions:
         return public_position
 
 
+def skip_published_positions(session: Session, copied_at: datetime, last_published: int | None = None) -> None:
+    """Skip the public positions up to ``last_published``, or all that can have been used since ``copied_at``."""
+    last = session.scalar(LAST_POSITION) or 0
+    next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)
+    if last_published is None:
+        since = datetime.now(UTC) - copied_at
+        last_published = next_public + MAX_ENTRIES_PER_SECOND * max(1, int(since.total_seconds()))
+    if last_published >= next_public:
+        session.merge(RestoreRow(place=last, skipped=last_published - last))
+
+
 @dataclass(frozen=True)
 class OrderedEntry:
     """The summary of an audit entry that event consumers receive."""
@@ -115,14 +126,8 @@ class AuditLogOrder(Queries):
     def skip_positions_after_restore(self, last_published: int | None = None) -> None:
         """Skip the public positions that were used before a restore, up to ``last_published`` or a safe estimate."""
         with self._transactions.open_write_session() as session:
-            last = session.scalar(LAST_POSITION) or 0
-            next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)
-            if last_published is None:
-                latest = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
-                since = datetime.now(UTC) - latest
-                last_published = next_public + MAX_ENTRIES_PER_SECOND * max(1, int(since.total_seconds()))
-            if last_published >= next_public:
-                session.merge(RestoreRow(place=last, skipped=last_published - last))
+            copied_at = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
+            skip_published_positions(session, copied_at, last_published)
 
     def _has_unassigned_positions(self) -> bool:
         return self._find_first_value(_SELECT_UNASSIGNED.limit(1)) is not None

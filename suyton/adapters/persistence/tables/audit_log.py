@@ -103,6 +103,24 @@ class RestoreRow(Base):
     """The offset added to every later position, so that no public position refers to two entries."""
 
 
+class LostActRow(Base):
+    """An act of which Temporal has a receipt, and the audit log no entry. `LostAct` describes the columns."""
+
+    __tablename__ = "lost_acts"
+
+    hash: Mapped[str] = mapped_column(primary_key=True)
+    chain: Mapped[str]
+    title: Mapped[str]
+    key: Mapped[str]
+    tag: Mapped[str]
+    at: Mapped[datetime]
+    account_id: Mapped[str]
+    number: Mapped[str]
+    is_number_taken: Mapped[bool]
+    accepted_at: Mapped[datetime | None]
+    """When the operator accepted the loss. Until then, this row marks the database as incomplete."""
+
+
 class TileRow(Base):
     """The hash of a full tile of the transparency log. It never changes."""
 

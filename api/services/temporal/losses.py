@@ -1,0 +1,165 @@
+"""Finds the acts that the database has lost, by comparing it with the receipts in the workflows' histories.
+
+An activity returns a receipt only after its transaction has committed. So a receipt without its audit entry proves a
+loss, and a slow, retried or crashed write, which has no receipt yet, never looks like one. Histories are read directly:
+a query would need a worker and the case's rules, which the database may have lost too.
+"""
+
+import asyncio
+from collections import deque
+from collections.abc import AsyncIterator, Iterable
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+from temporalio.api.common.v1 import Payload
+from temporalio.api.history.v1 import HistoryEvent
+from temporalio.client import Client, RPCError
+
+from api.services.periodic_task import PeriodicTask
+from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.lost_acts import ConfirmedActs, Loss
+from suyton.adapters.temporal.connection import RPC_LIMIT
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt
+from suyton.domain.errors import build_acts_lost_error
+from suyton.ports.repositories import RecordedDecision
+from workflows.base.ids import act_key_of_update
+
+IS_CASE = 'WorkflowType IN ("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
+HAS_NUMBER = 'WorkflowType = "DecisionWorkflow" AND Stage IN ("numbered", "issued")'
+ISSUED_CHECKED = 5
+"""A database loses its newest acts. So if it has lost a number, one of the last decisions to be issued shows it."""
+HISTORIES_AT_ONCE = 4
+RECEIPTS_REMEMBERED = 1_000
+"""More than a process gives between two runs of `LossWatch`."""
+LOOKBACK = timedelta(days=1)
+"""The service reads the runs that ended this recently. `suyton repair` reads all that Temporal has kept."""
+
+
+class LossDetector:
+    def __init__(self, client: Client, database: Database, task_queue: str) -> None:
+        self._client = client
+        self._lost_acts = database.lost_acts
+        self._queries = database.case_queries
+        # A repair terminates a run only after it has recorded the run's lost acts.
+        self._is_ours = f'TaskQueue = "{task_queue}" AND ExecutionStatus != "Terminated"'
+        self._receipts: deque[Receipt] = deque(maxlen=RECEIPTS_REMEMBERED)
+
+    async def is_stored(self, receipt: Receipt) -> bool:
+        """Return whether the audit log has the act, and remember its receipt for `has_lost_recent_receipt`."""
+        self._receipts.append(receipt)
+        return await run_in_threadpool(self._lost_acts.is_stored, receipt)
+
+    async def has_lost_recent_receipt(self) -> bool:
+        """Check the receipts since the last call, and the newest before that: any later loss includes the newest."""
+        receipts = [*self._receipts]
+        is_sound = await run_in_threadpool(lambda: all(map(self._lost_acts.is_stored, receipts)))
+        newest = max(receipts, key=lambda one: one.at) if receipts and is_sound else None
+        checked = {one for one in receipts if one is not newest}
+        self._receipts = deque((one for one in self._receipts if one not in checked), RECEIPTS_REMEMBERED)
+        return not is_sound
+
+    async def check_case(self, chain: str) -> None:
+        """Raise StaleRevision if the case has lost acts, and their loss is not accepted yet."""
+        await self.record_case(chain)
+        await run_in_threadpool(self._lost_acts.check_case, chain)
+
+    async def check_latest_numbers(self, chain: str) -> None:
+        """Raise StaleRevision if the database has lost acts. Nobody may have noticed yet, so ask Temporal first."""
+        # A namespace without the attribute `Stage` refuses the query. An outage is not suppressed.
+        with suppress(RPCError, NotRunning), translate_temporal_errors():
+            runs = [one async for one in self._list_latest_numbered()]
+            stored = await run_in_threadpool(self._queries.find_decisions_by_id, [id_ for id_, _ in runs])
+            for id_, run_id in runs:
+                if id_ not in stored or not stored[id_].stage.has_number:
+                    await self.record_case(f"decision:{id_}", run_id)
+        if await run_in_threadpool(self._lost_acts.list_unaccepted):
+            raise build_acts_lost_error(chain)
+
+    async def _list_latest_numbered(self) -> AsyncIterator[tuple[str, str]]:
+        """Yield the ids of decisions and their runs. Temporal lists the running ones first, then the last to end."""
+        query, ended = f"{self._is_ours} AND {HAS_NUMBER}", 0
+        async for run in self._client.list_workflows(query, page_size=4 * ISSUED_CHECKED, rpc_timeout=RPC_LIMIT):
+            yield run.id.partition(":")[2], run.run_id
+            ended += run.close_time is not None
+            if ended == ISSUED_CHECKED:
+                return
+
+    async def record_case(self, chain: str, run_id: str | None = None) -> None:
+        """Record the lost acts of a run, by default the case's latest."""
+        await run_in_threadpool(self._lost_acts.record, await self._read_confirmed_acts(chain, run_id))
+
+    async def record_all(self, ended_after: datetime | None = None) -> None:
+        async for confirmed in self._read_all(ended_after):
+            await run_in_threadpool(self._lost_acts.record, confirmed)
+
+    async def describe_without_recording(self) -> Loss | None:
+        find_new = self._lost_acts.find_new
+        found = [act async for one in self._read_all() for act in await run_in_threadpool(find_new, one)]
+        return await run_in_threadpool(self._lost_acts.describe_loss, found)
+
+    async def _read_all(self, ended_after: datetime | None = None) -> AsyncIterator[ConfirmedActs]:
+        query = f"{self._is_ours} AND {IS_CASE}"
+        if ended_after:
+            query += f' AND (ExecutionStatus = "Running" OR CloseTime > "{ended_after.isoformat()}")'
+        runs = [(one.id, one.run_id) async for one in self._client.list_workflows(query, rpc_timeout=RPC_LIMIT)]
+        for start in range(0, len(runs), HISTORIES_AT_ONCE):
+            batch = runs[start : start + HISTORIES_AT_ONCE]
+            for confirmed in await asyncio.gather(*(self._read_confirmed_acts(*one) for one in batch)):
+                yield confirmed
+
+    async def _read_confirmed_acts(self, chain: str, run_id: str | None) -> ConfirmedActs:
+        events: list[HistoryEvent] = []
+        with suppress(NotRunning), translate_workflow_not_found():
+            handle = self._client.get_workflow_handle(chain, run_id=run_id)
+            events = [one async for one in handle.fetch_history_events(rpc_timeout=RPC_LIMIT)]
+        receipts: dict[str, Receipt] = {}
+        decision, convert = None, self._client.data_converter.payload_converter.from_payload
+        async for payload, value in self._decode(one for event in events for one in _list_activity_results(event)):
+            match value:
+                case {"receipt": _, "decision": _}:
+                    recorded: RecordedDecision = convert(payload, RecordedDecision)
+                    receipts[recorded.receipt.hash], decision = recorded.receipt, recorded.decision
+                case {"chain": of_chain, "sequence": _, "hash": hash_} if of_chain == chain:
+                    receipts[hash_] = convert(payload, Receipt)
+        updates = (one.workflow_execution_update_accepted_event_attributes.protocol_instance_id for one in events)
+        authors = {act_key_of_update(id_): id_.partition(":")[0] for id_ in updates if id_}
+        summaries = (one.user_metadata.summary for one in events[:1] if one.user_metadata.HasField("summary"))
+        titles = [title async for _, title in self._decode(summaries)]
+        return ConfirmedActs(chain, titles[0] if titles else chain, tuple(receipts.values()), authors, decision)
+
+    async def _decode(self, payloads: Iterable[Payload]) -> AsyncIterator[tuple[Payload, Any]]:
+        """Yield each payload that can be read, decrypted, with its value."""
+        converter = self._client.data_converter
+        for one in payloads:
+            with suppress(PayloadUnreadable):  # its key is retired, or it holds rules and no receipt
+                [plain] = await converter.payload_codec.decode([one]) if converter.payload_codec else [one]
+                yield plain, converter.payload_converter.from_payload(plain)
+
+
+def _list_activity_results(event: HistoryEvent) -> Iterable[Payload]:
+    marker = event.marker_recorded_event_attributes  # a local activity's result is in a marker
+    if "result" in marker.details:
+        return marker.details["result"].payloads
+    return event.activity_task_completed_event_attributes.result.payloads
+
+
+class LossWatch(PeriodicTask):
+    """Searches Temporal for lost acts after a start, and when the database lacks an act that this process confirmed."""
+
+    name = "losses"
+    pause_seconds = 5.0
+
+    def __init__(self, losses: LossDetector) -> None:
+        super().__init__()
+        self._losses = losses
+        self._is_in_doubt = True
+
+    async def run_once(self) -> None:
+        self._is_in_doubt |= await self._losses.has_lost_recent_receipt()
+        if self._is_in_doubt:
+            await self._losses.record_all(ended_after=datetime.now(UTC) - LOOKBACK)
+            self._is_in_doubt = False

@@ -1,0 +1,186 @@
+"""The acts that the database has lost, as after a failover to a standby that lagged.
+
+Until the operator accepts their loss, they mark the database as incomplete. Afterwards they stay stored, so that
+Temporal's receipts of them raise no second alarm.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from datetime import datetime
+
+from sqlalchemy import bindparam, func, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import insert_missing_rows, insert_notices
+from suyton.adapters.persistence.decisions.reserved_numbers import is_number_taken, reserve_numbers
+from suyton.adapters.persistence.history.order import skip_published_positions
+from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.bodies import AccountRow
+from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.decision.decision import Decision
+from suyton.domain.errors import build_acts_lost_error
+from suyton.ports import Notice
+
+LOST_SUBJECT = "service:lost"
+"""The subject of a notice about a case that the database lacks altogether."""
+STEP_KEY_ENDINGS = (":prepare", ":number")
+"""The acts that the service adds to a signature or a seal. Their author repeats only the act that they belong to."""
+
+_LOCK = 0x5375594C6F7374
+"""The advisory lock for recording lost acts; any fixed number will do."""
+
+_IS_UNACCEPTED = LostActRow.accepted_at.is_(None)
+_FIND_HASH = select(EntryRow.hash).filter_by(chain=bindparam("chain"), sequence=bindparam("sequence"))
+
+
+@dataclass(frozen=True)
+class ConfirmedActs:
+    """What one workflow run knows to have been stored."""
+
+    chain: str
+    title: str
+    receipts: tuple[Receipt, ...]
+    authors: Mapping[str, str]
+    """The account behind each key of a user's act."""
+    decision: Decision | None = None
+    """A decision's state after the last of the acts."""
+
+
+@dataclass(frozen=True)
+class LostAct:
+    hash: str
+    """The hash of its lost audit entry."""
+    chain: str
+    title: str
+    key: str
+    tag: str
+    at: datetime
+    account_id: str
+    """Empty if the service did the act by itself."""
+    number: str = ""
+    """The decision's number, on its last lost act."""
+    is_number_taken: bool = False
+    """Whether another decision had got that number before the loss was found."""
+
+
+@dataclass(frozen=True)
+class OpenBallot:
+    """A ballot that may have lost votes. Only the database knew them."""
+
+    id: str
+    owner: str
+    title: str
+    awaited: Mapping[str, str]
+    """The names of the members who have no stored vote, by account."""
+
+
+@dataclass(frozen=True)
+class Loss:
+    acts: tuple[LostAct, ...]
+    """The oldest comes first."""
+    names: Mapping[str, str]
+    """The authors' names by account."""
+    complete_until: datetime
+    """The time of the last audit entry that is older than every lost act."""
+    ballots: tuple[OpenBallot, ...]
+    is_accepted: bool = False
+
+
+class LostActs(Queries):
+    def is_stored(self, receipt: Receipt) -> bool:
+        rows = self._fetch_rows(_FIND_HASH, chain=receipt.chain, sequence=receipt.sequence)
+        return [one.hash for one in rows] == [receipt.hash]
+
+    def find_new(self, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
+        """List the run's acts that are neither in the audit log nor recorded as lost."""
+        with self._transactions.open_read_session() as session:
+            return _find_new(session, confirmed)
+
+    def record(self, confirmed: ConfirmedActs) -> None:
+        """Store the run's lost acts, if it has any, and reserve the numbers that they gave."""
+        if not self.find_new(confirmed):
+            return
+        with self._transactions.open_write_session() as session:
+            take_advisory_lock(session.connection(), _LOCK)
+            if not (lost := _find_new(session, confirmed)):
+                return
+            if not session.scalar(select(LostActRow.hash).where(_IS_UNACCEPTED).limit(1)):
+                skip_published_positions(session, _find_complete_until(session, lost[0].at))
+            insert_missing_rows(session, LostActRow, [asdict(one) for one in lost])
+            if confirmed.decision and lost[-1].number:
+                reserve_numbers(session, confirmed.decision)
+
+    def list_unaccepted(self) -> tuple[LostAct, ...]:
+        return self._list_as_dataclasses(LostAct, select(LostActRow).where(_IS_UNACCEPTED).order_by(LostActRow.at))
+
+    def check_case(self, chain: str) -> None:
+        """Raise StaleRevision if the case has lost acts, and their loss is not accepted yet."""
+        if self._find_first_value(select(LostActRow.hash).where(_IS_UNACCEPTED, LostActRow.chain == chain).limit(1)):
+            raise build_acts_lost_error(chain)
+
+    def describe_loss(self, unrecorded: Sequence[LostAct] = ()) -> Loss | None:
+        """Describe the loss that is not accepted yet, including these acts; return None if there is none."""
+        acts = sorted({*self.list_unaccepted(), *unrecorded}, key=lambda one: (one.at, one.chain))
+        if not acts:
+            return None
+        with self._transactions.open_read_session() as session:
+            authors = select(AccountRow.id, AccountRow.name).where(AccountRow.id.in_({one.account_id for one in acts}))
+            names = dict(session.execute(authors).all())
+            return Loss(tuple(acts), names, _find_complete_until(session, acts[0].at), _list_open_ballots(session))
+
+    def accept(self, loss: Loss, at: datetime) -> Loss:
+        """Clear the mark, and notify everybody who has an act to repeat."""
+        with self._transactions.open_write_session() as session:
+            for one in loss.acts:
+                session.execute(update(LostActRow).filter_by(hash=one.hash).values(accepted_at=at))
+            chains = select(EntryRow.chain).where(EntryRow.chain.in_({one.chain for one in loss.acts}))
+            insert_notices(session, build_loss_notices(loss, {*session.scalars(chains.distinct())}, at))
+        return replace(loss, is_accepted=True)
+
+
+def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
+    for act in loss.acts:
+        if act.account_id and not act.key.endswith(STEP_KEY_ENDINGS):
+            subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
+            facts = {"title": act.title, "tag": act.tag, "done_at": act.at.isoformat()}
+            yield Notice(f"lost:{act.hash}", Role.PROCESS, "", subject, "your_act_lost", at, act.account_id, facts)
+    for ballot in loss.ballots:
+        facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
+        for voter_id in ballot.awaited:
+            key = f"lost:{loss.acts[0].hash}:{ballot.id}:{voter_id}"
+            yield Notice(key, Role.PROCESS, "", ballot.owner, "vote_may_be_lost", at, voter_id, facts)
+
+
+def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
+    chain, decision = confirmed.chain, confirmed.decision
+    known = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
+    hashes = {*session.scalars(known)}
+    lost = [
+        LostAct(one.hash, chain, confirmed.title, one.key, one.tag, one.at, confirmed.authors.get(one.key, ""))
+        for one in confirmed.receipts
+        if one.hash not in hashes
+    ]
+    if lost and decision and decision.stage.has_number:
+        lost[-1] = replace(lost[-1], number=decision.number, is_number_taken=is_number_taken(session, decision))
+    return tuple(lost)
+
+
+def _find_complete_until(session: Session, first_lost_at: datetime) -> datetime:
+    return session.scalar(select(func.max(EntryRow.at)).where(EntryRow.at < first_lost_at)) or first_lost_at
+
+
+def _list_open_ballots(session: Session) -> tuple[OpenBallot, ...]:
+    ballots = session.scalars(select(BallotRow).filter_by(stage=BallotStage.OPEN).order_by(BallotRow.id))
+    return tuple(
+        OpenBallot(
+            row.id,
+            row.owner,
+            row.state.title or row.id,
+            {one.voter_id: one.name for one in row.roll if not one.has_voted},
+        )
+        for row in ballots
+    )

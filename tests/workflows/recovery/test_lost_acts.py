@@ -1,0 +1,239 @@
+"""A database that is older than Temporal, as after a failover, says so, and gives no number or receipt falsely."""
+
+import asyncio
+import sqlite3
+from contextlib import asynccontextmanager, closing
+from dataclasses import replace
+from unittest.mock import AsyncMock
+
+import pytest
+from sqlalchemy.exc import OperationalError
+
+from api.services.background.service_health import ServiceHealth
+from api.services.temporal.full_repair import repair_all
+from api.services.temporal.losses import HAS_NUMBER, LossWatch
+from api.services.temporal.reconciler import Reconciler
+from api.services.temporal.sender import ActSender, SentAct
+from suyton.cli.repair import format_repair_report
+from suyton.domain.decision.requests import Number
+from suyton.domain.errors import NumberTaken, StaleRevision
+from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
+from tests.fixtures.service import build_test_settings
+from tests.fixtures.temporal import running_dev_server
+from tests.support.waiting import wait_until
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, rebuild
+from workflows.schedules import register_attributes_and_schedules
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+async def dev_server():
+    """One with the search attributes, which the other tests' server lacks."""
+    async with running_dev_server() as environment:
+        await register_attributes_and_schedules(environment.client, tells_portal=False)
+        yield environment
+
+
+@pytest.fixture
+def repairs(office):
+    return office.repairs
+
+
+@pytest.fixture
+def sender(office, repairs):
+    return ActSender(office.client, office.database, repairs)
+
+
+@asynccontextmanager
+async def lost_in_failover(office):
+    """Put the database back to its state before the block, while Temporal and the worker keep running."""
+    with closing(sqlite3.connect(":memory:")) as standby:
+        get_sqlite_connection(office.database).backup(standby)
+        yield
+        await wait_until(office.database.messages.list_backlogs, lambda backlogs: not backlogs)
+        standby.backup(get_sqlite_connection(office.database))
+
+
+def build_consultation(office, nomination):
+    """Build an act that leaves the case at its stage."""
+    request = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
+    return SentAct(nomination, request.with_input_hash(), "ask")
+
+
+async def expect_refusal_for_loss(sending):
+    with pytest.raises(StaleRevision) as refusal:
+        await sending
+    assert refusal.value.facts["variant"] == "acts_lost"
+
+
+async def list_troubles(office, folder):
+    health = ServiceHealth(build_test_settings(folder), office.database, office.client)
+    health.check_temporal = AsyncMock(return_value=())  # the office's worker has a task queue of its own
+    return {one.code for one in await health.list_failed_checks()} & {"acts_lost", "workflows_stuck"}
+
+
+async def wait_until_listed(office, query):
+    query = f'TaskQueue = "{office.task_queue}" AND {query}'
+    await wait_until(lambda: office.client.count_workflows(query), lambda found: found.count)
+
+
+async def create_signed_decisions(office, count):
+    nominations = await office.create_nominations_at(count, "awaiting_decision")
+    decisions = [await office.put_in_draft(one) for one in nominations]
+    for one in decisions:
+        await office.prepare_and_sign(one)
+    return decisions
+
+
+def read_numbers(office, decision_id):
+    decision = office.get_decision(decision_id)
+    return decision.number.partition("/")[0], [one.golden_number for one in decision.standing]
+
+
+async def test_a_lost_act_that_is_sent_again_gets_a_receipt_only_once_it_is_stored(office, repairs, sender, tmp_path):
+    act = build_consultation(office, await office.create_nomination_at("in_appraisal"))
+    async with lost_in_failover(office):
+        lost = await sender.send_act(act)
+    await expect_refusal_for_loss(sender.send_act(act))
+    assert await list_troubles(office, tmp_path) == {"acts_lost", "workflows_stuck"}
+
+    await repair_all(office.database, repairs, trust_database=True)
+    receipt = await sender.send_act(act)
+    assert (receipt == sender.find_receipt(act), receipt.hash != lost.hash) == (True, True)
+    assert await list_troubles(office, tmp_path) == set()
+
+
+async def test_a_refusal_that_rests_on_a_lost_act_says_so_and_sets_the_mark(office, sender, tmp_path):
+    nomination = await office.create_nomination_at("in_appraisal")
+    async with lost_in_failover(office):
+        await office.open_hold(nomination)
+    await expect_refusal_for_loss(sender.send_act(SentAct(nomination, PassAppraisal(office.standing, "Đủ"), "pass")))
+    assert "acts_lost" in await list_troubles(office, tmp_path)
+
+
+async def test_an_act_on_a_case_whose_end_was_lost_is_not_told_that_temporal_is_down(office, sender):
+    nomination = await office.create_nomination_at("in_appraisal")
+    async with lost_in_failover(office):
+        await office.withdraw(nomination)
+        await office.wait_for_workflow_end(nomination)
+    await expect_refusal_for_loss(sender.send_act(build_consultation(office, nomination)))
+
+
+@pytest.mark.parametrize("is_restarted", [False, True])
+async def test_the_service_finds_a_loss_within_a_stage_although_nobody_acts(office, repairs, sender, is_restarted):
+    act, watch = (
+        build_consultation(office, await office.create_nomination_at("in_appraisal")),
+        LossWatch(repairs.losses),
+    )
+    await wait_until_listed(office, f'WorkflowId = "{act.chain}"')
+    async with lost_in_failover(office):
+        await sender.send_act(act)
+        await watch.run_once()
+        await watch.run_once()
+    await (LossWatch(office.repairs.losses) if is_restarted else watch).run_once()
+    assert [one.key for one in office.database.lost_acts.list_unaccepted()] == [act.id]
+
+
+async def test_the_reconciler_sets_the_mark(office, repairs):
+    nomination = await office.create_nomination_at("in_appraisal")
+    async with lost_in_failover(office):
+        await office.pass_appraisal(nomination)
+    await Reconciler(office.database, office.client, repairs)._reconcile_case(f"nomination:{nomination}")
+    assert [one.chain for one in office.database.lost_acts.list_unaccepted()] == [f"nomination:{nomination}"]
+
+
+async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_repair(office, repairs, sender):
+    first, second = await create_signed_decisions(office, 2)
+    await rebuild(office, f"decision:{first}")  # with the search attributes, as the API starts it
+    async with lost_in_failover(office):
+        await office.assign_number(first)
+        await office.seal_and_issue(first)
+        lost_numbers = read_numbers(office, first)
+    await wait_until_listed(office, HAS_NUMBER)
+    numbering = SentAct(second, Number(office.clerk), "number")
+    await expect_refusal_for_loss(sender.send_act(numbering))  # nobody has noticed the loss before
+    await expect_refusal_for_loss(office.assign_number(second))  # a program that talks to Temporal itself
+
+    await repair_all(office.database, repairs, trust_database=True)
+    with pytest.raises(NumberTaken):
+        await office.send_update(f"decision:{second}", Number(office.clerk, 1))
+    await sender.send_act(numbering)
+    await office.assign_number(first)
+    assert (read_numbers(office, first), read_numbers(office, second)) == (lost_numbers, ("02", [2]))
+
+
+async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_drafted_again(office, repairs):
+    ours, other = await office.create_nominations_at(2, "awaiting_decision")
+    async with lost_in_failover(office):
+        lost = await office.put_in_draft(ours)
+        await office.sign_and_issue(lost)
+        await office.wait_for_workflow_end(ours)
+    await wait_until_listed(office, f'WorkflowId = "decision:{lost}"')
+    report = await repair_all(office.database, repairs, trust_database=True)
+    assert "! Number 01/QĐ-UBND belongs to" in "\n".join(format_repair_report(report, dry_run=False))
+
+    drafts = [await office.put_in_draft(one) for one in (other, ours)]
+    for one in drafts:
+        await office.sign_and_issue(one)
+    assert [read_numbers(office, one) for one in drafts] == [("02", [2]), ("01", [1])]
+    await repairs.losses.record_all()  # the lost decision's run is still in Temporal
+    assert office.database.lost_acts.describe_loss() is None
+
+
+async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_must_act_again(office, repairs):
+    _, withdrawn = await office.create_nominations_at(2, "in_ballot")
+    author, voter = office.officer(office.get_nomination(withdrawn).unit_id), office.officers[-1]
+    async with lost_in_failover(office):
+        await office.act_on_nomination(withdrawn, Withdraw(author, "Rút"))
+        await office.wait_for_workflow_end(withdrawn)
+
+    look = await repairs.losses.describe_without_recording()
+    assert office.database.lost_acts.list_unaccepted() == ()
+    assert not (await repair_all(office.database, repairs)).loss.is_accepted
+    assert "your_act_lost" not in await office.count_notices(author)
+    report = await repair_all(office.database, repairs, trust_database=True)
+
+    assert (report.loss, report.remaining) == (replace(look, is_accepted=True), ())
+    printed = "\n".join(format_repair_report(report, dry_run=False))
+    assert f"{author.account_id}: The unit withdrew the nomination." in printed
+    assert f"! Ballot {office.round.ballot_id} is open" in printed
+    assert "This is now repaired" not in printed
+    assert (await office.count_notices(author))["your_act_lost"] == 1
+    assert (await office.count_notices(voter))["vote_may_be_lost"] == 1
+
+
+async def test_events_after_a_loss_never_reuse_the_position_of_a_lost_one(office, repairs):
+    nomination, order = await office.create_nomination_at("in_appraisal"), office.database.audit_order
+    async with lost_in_failover(office):
+        await office.open_hold(nomination)
+        seen = order.get_last_public_position()
+    await repair_all(office.database, repairs, trust_database=True)
+    await office.open_hold(nomination)
+    assert order.get_last_public_position() > seen
+
+
+@pytest.mark.parametrize("fault", ["slow", "fails_before_commit", "fails_after_commit"])
+async def test_a_slow_retried_or_crashed_write_raises_no_alarm(office, repairs, sender, monkeypatch, fault):
+    act = build_consultation(office, await office.create_nomination_at("in_appraisal"))
+    record, loop, calls = office.database.cases.record_nomination, asyncio.get_running_loop(), []
+
+    def search():
+        asyncio.run_coroutine_threadsafe(repairs.losses.record_case(act.chain), loop).result()
+
+    def record_badly(*arguments):
+        calls.append(fault)
+        search()
+        if fault == "fails_before_commit" and len(calls) < 3:
+            raise OperationalError("", None, OSError())
+        receipt = record(*arguments)
+        search()
+        if fault == "fails_after_commit" and len(calls) < 3:
+            raise OperationalError("", None, OSError())
+        return receipt
+
+    monkeypatch.setattr(office.database.cases, "record_nomination", record_badly)
+    receipts = await asyncio.gather(sender.send_act(act), sender.send_act(act))
+    await LossWatch(repairs.losses).run_once()
+    assert (len(calls), {*receipts}) == (1 if fault == "slow" else 3, {sender.find_receipt(act)})
+    assert office.database.lost_acts.describe_loss() is None
