@@ -196,7 +196,7 @@ async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_m
 
     assert (report.loss, report.remaining) == (replace(look, is_accepted=True), ())
     printed = "\n".join(format_repair_report(report, dry_run=False))
-    assert f"{author.account_id}: The unit withdrew the nomination." in printed
+    assert f"{author.account_id}: The unit withdrew its nomination." in printed
     assert f"! Ballot {office.round.ballot_id} is open" in printed
     assert "This is now repaired" not in printed
     assert (await office.count_notices(author))["your_act_lost"] == 1
