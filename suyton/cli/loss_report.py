@@ -7,8 +7,8 @@ from suyton.cli.base import format_console_message
 
 
 def format_loss(loss: Loss) -> Iterator[str]:
-    by_people = [one for one in loss.acts if one.account_id]
-    automatic = [one for one in loss.acts if not one.account_id]
+    by_people = [one for one in loss.acts if one.needs_author]
+    automatic = [one for one in loss.acts if not one.needs_author]
     yield ""
     yield _format("summary", count=len(loss.acts), cases=len({one.chain for one in loss.acts}))
     for heading, acts in (("by_people", by_people), ("automatic", automatic)):
@@ -16,11 +16,12 @@ def format_loss(loss: Loss) -> Iterator[str]:
         for one in acts:
             name = loss.names.get(one.account_id)
             author = f"{name} ({one.account_id})" if name else one.account_id
-            key = "act" if author else "automatic_act"
+            key = "act" if one.needs_author else "automatic_act"
             yield _format(key, at=one.at, author=author, tag=one.tag, title=one.title, chain=one.chain)
     for one in loss.acts:
         if one.number:
-            yield _format("number_taken" if one.is_number_taken else "number", number=one.number, title=one.title)
+            key = "number_taken" if one.is_number_taken else "number"
+            yield _format(key, number=one.number, title=one.title, chain=one.chain)
     for ballot in loss.ballots:
         voters = ", ".join(f"{name} ({account_id})" for account_id, name in ballot.awaited.items())
         yield from [_format("ballot", ballot=ballot.id, voters=voters)] if voters else ()

@@ -155,18 +155,20 @@ def find_lists_with_missing_messages(database: Database, settling: timedelta = S
 
 def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
-    unrepaired = {one.chain for one in report.remaining}
+    lost = {one.chain for one in report.loss.acts} if report.loss else set()
+    is_loss_open = report.loss is not None and not report.loss.is_accepted
+    unrepaired = {one.chain for one in report.remaining} | (lost if is_loss_open else set())
     repaired = [one for one in report.found if one.chain not in unrepaired]
     kinds = {one.gap for one in report.remaining}
     if dry_run:
-        repairable = unrepaired - {one.chain for one in report.remaining if one.gap in GAPS_NEEDING_DECISION}
+        repairable = unrepaired - lost - {one.chain for one in report.remaining if one.gap in GAPS_NEEDING_DECISION}
         yield f"{len(unrepaired)} cases differ; `suyton repair` repairs {len(repairable)} of them."
     else:
-        count = len({one.chain for one in repaired})
+        count = len(({one.chain for one in repaired} | lost) - unrepaired)
         yield f"{count + len(unrepaired)} cases differ, {count} of them were repaired."
     if ended := sum(one.gap is Gap.CASE_LOST for one in repaired):
         yield f"{ended} workflows were ended, because the database lacks their cases."
-    if report.loss and not report.loss.is_accepted:
+    if is_loss_open:
         yield format_console_message("console.loss.advice")
     elif (kinds - {Gap.SILENT}) & GAPS_NEEDING_DECISION:
         yield UNREPAIRED_ADVICE

@@ -50,7 +50,7 @@ SUM = hashlib.sha256(PAPER).hexdigest()
 
 @pytest.fixture
 def evidence(tmp_path: Path) -> Evidence:
-    """Return consistent evidence: a nomination with a paper, a one-voter ballot, two decisions."""
+    """Return consistent evidence: a nomination with a paper, a one-voter ballot, two decisions, a lost act."""
     stored = tmp_path / "documents" / SUM[:2] / SUM
     stored.parent.mkdir(parents=True)
     stored.write_bytes(PAPER)
@@ -60,15 +60,19 @@ def evidence(tmp_path: Path) -> Evidence:
         _acknowledged(proposed, "/nominations", {"chain": proposed.chain}),
         _acknowledged(cast, "/ballots/b/papers", {"ballot_id": "b", "paper": "sealed"}),
     ]
+    lost = _acknowledged(_entry("round:r"), "/rounds", {"chain": "round:r"})
+    copied = {"failover": "copied", "at": proposed.at.isoformat()}
+    receipts += [copied, lost, {"failover": "put_back", "numbers": {"1/QĐ-UBND": "n1"}}]
     audit_rows = [_row(entry) for entry in (cast, proposed)]
     line = {"nomination_id": "n", "yes": 1, "no": 0, "abstain": 0}
     ballot = {"id": "b", "tally": {"cast": 1, "lines": [line]}, "published": "sealed"}
-    numbered = [{"number": f"{n}/QĐ-UBND", "dated_on": proposed.at.date()} for n in (1, 2)]
+    numbered = [{"number": f"{n}/QĐ-UBND", "dated_on": proposed.at.date(), "first": f"n{n}"} for n in (1, 2)]
     heads = [{"chain": row["chain"], "length": 1, "hash": row["hash"]} for row in audit_rows]
     awarded = {"id": "n", "stage": "awarded", "decision_number": "1/QĐ-UBND"} | numbered[0]
     honour = {"decision_number": "1/QĐ-UBND", "decided_on": "2026-12-18"}
     answers: dict[str, list[Row]] = {
         "FROM notices": [],
+        "FROM lost_acts": [{"hash": lost["told"]["hash"], "at": proposed.at}],
         "JOIN facts": [awarded | {"standing": "decided", "content": honour}],
         "FROM audit_entries": audit_rows,
         "FROM audit_chains": heads,
@@ -111,6 +115,8 @@ PLANTED: dict[str, Callable[[Evidence], object]] = {
     "unannounced": lambda there: there.ask("FROM notices").append({"id": "n", "stage": "refused"}),
     "disagreeing": lambda there: there.ask("JOIN facts")[0].update(number="2/QĐ-UBND"),
     "lost": lambda there: there.journal[0]["told"].update(sequence=2),
+    "misreported": lambda there: there.ask("FROM lost_acts")[0].update(hash="another"),
+    "renumbered": lambda there: there.ask("FROM decisions")[0].update(first="n2"),
     "doubled": lambda there: there.audit_entries.append(there.audit_entries[0] | {"key": "u:2", "sequence": 2}),
     "misnumbered": lambda there: there.ask("FROM decisions").pop(0),
     "miscounted": lambda there: there.ask("FROM ballots")[0]["tally"].update(cast=2),

@@ -28,7 +28,7 @@ from suyton.ports import Notice
 LOST_SUBJECT = "service:lost"
 """The subject of a notice about a case that the database lacks altogether."""
 STEP_KEY_ENDINGS = (":prepare", ":number")
-"""The acts that the service adds to a signature or a seal. Their author repeats only the act that they belong to."""
+"""The acts that the service adds to a signature or a seal."""
 
 _LOCK = 0x5375594C6F7374
 """The advisory lock for recording lost acts; any fixed number will do."""
@@ -65,6 +65,11 @@ class LostAct:
     """The decision's number, on its last lost act."""
     is_number_taken: bool = False
     """Whether another decision had got that number before the loss was found."""
+
+    @property
+    def needs_author(self) -> bool:
+        """Whether a person must do it again. The service adds the other acts, some of them in a person's name."""
+        return bool(self.account_id) and not self.key.endswith(STEP_KEY_ENDINGS)
 
 
 @dataclass(frozen=True)
@@ -144,7 +149,7 @@ class LostActs(Queries):
 
 def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
     for act in loss.acts:
-        if act.account_id and not act.key.endswith(STEP_KEY_ENDINGS):
+        if act.needs_author:
             subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
             facts = {"title": act.title, "tag": act.tag, "done_at": act.at.isoformat()}
             yield Notice(f"lost:{act.hash}", Role.PROCESS, "", subject, "your_act_lost", at, act.account_id, facts)
