@@ -26,7 +26,7 @@ from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing import SigningBatch
-from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled
+from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled, build_acts_lost_error
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.redaction import hide_complaint_as_hold_cause, redact_for_other_units, redact_for_own_unit
 from suyton.domain.person import Person
@@ -274,7 +274,10 @@ RESTRICTED_CASE_TYPES = frozenset({"nomination", "round", "ballot", "sitting", "
 def redact_refusal(
     database: Database, actor: Actor, id_fields: Iterable[tuple[str, str]], error: DomainError
 ) -> DomainError:
-    """Return the refusal, or Unknown if it would reveal a hidden case named in the request's ``id_fields``."""
+    """Return the refusal, or Unknown if it would reveal a hidden case named in the request's ``id_fields``.
+
+    If the database has lost the case, those who could see it are told that.
+    """
     cases = [(name.removesuffix("_ids").removesuffix("_id"), subject) for name, subject in id_fields]
     cases = [(case_type, subject) for case_type, subject in cases if case_type in RESTRICTED_CASE_TYPES and subject]
     if not cases:
@@ -289,7 +292,10 @@ def redact_refusal(
             else:
                 check_visible(may_read_case(database, visibility, f"{case_type}:{subject}"), case_type, subject)
     except (Unknown, Unsettled) as absent:
-        return absent
+        chain = f"{case_type}:{subject}"
+        authors = {one.account_id for one in database.lost_acts.list_unaccepted() if one.chain == chain}
+        is_told_of_loss = authors and (visibility.everything or actor.account_id in authors)
+        return build_acts_lost_error(chain) if is_told_of_loss else absent
     return error
 
 

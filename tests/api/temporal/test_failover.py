@@ -1,0 +1,52 @@
+"""What the API answers about a case that the database has lost altogether."""
+
+import sqlite3
+from contextlib import closing
+
+import httpx
+import pytest
+
+from api.services.temporal.full_repair import repair_all
+from tests.api.callers import sign_in_client
+from tests.fixtures.service import run_service
+from tests.fixtures.temporal import running_dev_server
+from tests.support.waiting import wait_until
+from tests.workflows.recovery.rebuilding import get_sqlite_connection
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+async def service(tmp_path):
+    async with running_dev_server() as environment, run_service(environment.client, tmp_path) as service:
+        yield service
+
+
+@pytest.mark.parametrize("has_ended", [False, True])
+async def test_a_lost_proposal_is_refused_until_the_repair_and_then_stored(service, has_ended):
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
+        unit = await sign_in_client(client, "so-tai-chinh")
+        proposal = await unit.sudden_proposal("so-tai-chinh", "Cứu người trong lũ")
+        with closing(sqlite3.connect(":memory:")) as standby:
+            get_sqlite_connection(service.database).backup(standby)
+            lost = await unit.do("/nominations", proposal, 201, key="propose")
+            withdrawal = f"/nominations/{lost['id']}/withdrawal", {"reason": "Rút"}
+            if has_ended:
+                await unit.do(*withdrawal)
+                await service.client.get_workflow_handle(lost["chain"]).result()
+            standby.backup(get_sqlite_connection(service.database))
+
+        answers = [await unit.act("/nominations", proposal, key="propose"), await unit.act(*withdrawal)]
+        answers += [] if has_ended else [await unit.act("/nominations", proposal, key="another")]
+        assert {(one.status_code, one.json()["code"]) for one in answers} == {(503, "stale_revision")}
+        assert all("The database has lost some recent work" in one.json()["detail"] for one in answers)
+        stranger = await sign_in_client(client, "so-y-te")
+        assert (await stranger.act(*withdrawal)).status_code == 404
+        await wait_until(lambda: client.get("/health/ready"), lambda answer: "acts_lost" in answer.text)
+
+        await repair_all(service.database, service.app.state.container.repairs, trust_database=True)
+        notices = [one["code"] for one in await unit.read_list("/notices")]
+        assert notices.count("your_act_lost") == 1 + has_ended
+        stored = await unit.do("/nominations", proposal, 201, key="propose")
+        [entry] = await unit.read_list(f"/nominations/{stored['id']}/history")
+        assert stored["hash"] == entry["hash"] != lost["hash"]
