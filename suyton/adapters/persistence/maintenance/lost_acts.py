@@ -140,8 +140,8 @@ class LostActs(Queries):
     def accept(self, loss: Loss, at: datetime) -> Loss:
         """Clear the mark, and notify everybody who has an act to repeat."""
         with self._transactions.open_write_session() as session:
-            for one in loss.acts:
-                session.execute(update(LostActRow).filter_by(hash=one.hash).values(accepted_at=at))
+            for one in loss.acts:  # a title may name a person, and would outlast the dossier
+                session.execute(update(LostActRow).filter_by(hash=one.hash).values(accepted_at=at, title=""))
             chains = select(EntryRow.chain).where(EntryRow.chain.in_({one.chain for one in loss.acts}))
             insert_notices(session, build_loss_notices(loss, {*session.scalars(chains.distinct())}, at))
         return replace(loss, is_accepted=True)
