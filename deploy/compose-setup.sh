@@ -11,8 +11,8 @@ read_setting() { find_setting "$1" | tail -n 1 | sed 's/^[^=:]*[=:] *//; s/ #.*/
 add_setting() { has_setting "$1" || echo "$1=$2" >> .env; }
 add_folder() { [ -d "$1" ] || install -d -o 10001 -m 700 "$1"; }
 
-case ${1-https://} in
-    http://* | https://*) ;;
+case ${1-https://none} in
+    http://[!/]* | https://[!/]*) ;;
     *) echo "Usage: $0 [PUBLIC_URL], such as https://thidua.example.vn" >&2; exit 2 ;;
 esac
 
@@ -30,8 +30,9 @@ for name in SUYTON_DB_PASSWORD SERVICE_DB_PASSWORD TEMPORAL_DB_PASSWORD; do
 done
 
 if [ $# -gt 0 ]; then
-    add_setting SUYTON_PUBLIC_URL "$1"
-    [ "$(read_setting SUYTON_PUBLIC_URL)" = "$1" ] || echo "SUYTON_PUBLIC_URL is set already; change it in .env." >&2
+    url=${1%/} # the service refuses a trailing slash
+    add_setting SUYTON_PUBLIC_URL "$url"
+    [ "$(read_setting SUYTON_PUBLIC_URL)" = "$url" ] || echo "SUYTON_PUBLIC_URL is set already; change it in .env." >&2
 elif ! has_setting SUYTON_PUBLIC_URL; then
     echo "Warning: without a public URL, sealed decisions will say http://127.0.0.1:8080/verify/… for good," \
         "and links in e-mails will not work. Unless this is a trial, run: $0 https://YOUR-HOST" >&2

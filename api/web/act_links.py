@@ -21,7 +21,7 @@ from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.request import REQUEST_CLASSES, get_request_name
-from suyton.domain.round.bloc_round import split_round_id
+from suyton.domain.round.bloc_round import is_invited_late, split_round_id
 from suyton.domain.round.sheets import SHEET_REQUESTS
 
 log = logging.getLogger("suyton.api")
@@ -130,7 +130,10 @@ class ActLinks:
             case "nomination", NominationAct.PLACE_ON_DECISION:
                 return {"award_id": self._load_case(step.chain).award_id, "nomination_ids": [case_id]}
             case "round", NominationAct.PROPOSE:
-                return {"round_id": case_id}
+                round_, unit_id = self._load_case(step.chain), step.scope_id
+                late = (one.award_id for one in round_.invited if is_invited_late(round_, unit_id, one.award_id))
+                award_id = next(late, "")  # the only award that the round still takes from this unit
+                return {"round_id": case_id} | ({"unit_id": unit_id, "award_id": award_id} if award_id else {})
         return dict(step.body)
 
     def list_hrefs(self, step: NextStep) -> Iterator[str]:

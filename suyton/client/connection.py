@@ -71,15 +71,15 @@ class ServiceConnection:
     def answer(self, method: str, path: str, **content: Any) -> httpx.Response:
         """Send a request and return the response, retrying for `PATIENCE_SECONDS` while the service is unavailable.
 
-        After a broken connection or a proxy's failure, only reads, uploads and requests with an idempotency key are
-        retried. If this client has never made a connection, it fails at once, since the URL may be wrong.
+        After a broken connection or a proxy's failure, only reads, uploads, sign-ins and requests with an idempotency
+        key are retried. If this client has never made a connection, it fails at once, since the URL may be wrong.
 
         Raises:
             NoAnswer: no response came in time.
         """
         key = content.get("headers", {}).get(KEY, "")
-        # A file is stored under its hash, so a second upload changes nothing.
-        is_repeatable = bool(key) or method.upper() in READING or "files" in content
+        # A file is stored under its hash, so a second upload changes nothing. A second token only goes unused.
+        is_repeatable = bool(key) or method.upper() in READING or "files" in content or path == "/tokens"
         give_up_at = math.inf
         while True:
             try:

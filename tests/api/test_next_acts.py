@@ -77,6 +77,9 @@ async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonym
         await (await sign_in_client(client, unit)).do(ballot, {"choices": {}, "rest": "yes"})
         assert "take_back_round_act" not in await program.map_acts(LEADER, round_)
 
+    await advance_nomination(client, found["id"], "in_appraisal")
+    await program.do(office, case, "pass_appraisal", remark="Đã đối chiếu hồ sơ")  # a condition is not proven
+
     found = await advance_nomination(client, found["id"], "in_council")
     sitting = f"/sittings/{found['sitting_id']}"
     assert await program.list_acts("thu-ky", sitting) == (

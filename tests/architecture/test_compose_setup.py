@@ -68,9 +68,15 @@ def test_lost_secrets_are_not_replaced_by_new_ones(checkout, lost):
     assert not (checkout / lost).exists()
 
 
-def test_an_argument_that_is_no_url_changes_nothing(checkout):
-    assert set_up(checkout, "--help").returncode == 2
+@pytest.mark.parametrize("argument", ["--help", "https://"])
+def test_an_argument_that_is_no_url_changes_nothing(checkout, argument):
+    assert set_up(checkout, argument).returncode == 2
     assert not (checkout / ".env").exists()
+
+
+def test_a_copied_url_loses_the_slash_that_the_service_would_refuse(checkout):
+    done = set_up(checkout, f"{URL}/")
+    assert (read_settings(checkout)["SUYTON_PUBLIC_URL"], "set already" in done.stderr) == (URL, False)
 
 
 def test_without_a_public_url_it_says_what_decisions_will_print(checkout):

@@ -210,8 +210,14 @@ def test_a_write_without_a_key_is_not_repeated_if_it_may_have_arrived(outage):
     with answers.suyton() as suyton:
         suyton.send("GET", "/me")
         with pytest.raises((NoAnswer, Refused)):
-            suyton.send("POST", "/tokens", json={})
+            suyton.send("POST", "/inbox", json={})
     assert len(answers.asked) == 2
+
+
+@pytest.mark.parametrize("status", [502, 504])
+def test_a_sign_in_is_repeated_behind_a_proxy(status):
+    with Answers(httpx.Response(status), httpx.Response(201, json={"token": "st_2"})).suyton() as suyton:
+        assert suyton.send("POST", "/tokens", json={}) == {"token": "st_2"}
 
 
 @pytest.mark.parametrize(

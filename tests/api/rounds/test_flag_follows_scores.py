@@ -56,6 +56,8 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     assert (await list_notice_codes(leader, former))[0] == "nomination_held"
     assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
     assert await list_task_acts(unit) == ["propose"]
+    [link] = (one for one in (await unit.read(bloc.path))["next_acts"] if one["act"] == "propose")
+    assert link["body"] == {"round_id": get_id(bloc.path), "unit_id": UNIT, "award_id": FLAG}
 
     late = await own_province.propose(UNIT, award_id=FLAG)
     assert ((await unit.read(late))["round_id"], await list_task_acts(unit)) == (get_id(bloc.path), [])
