@@ -164,9 +164,11 @@ def list_own_tasks(
     summary="My recent acts",
     responses=describe([RecentAct(examples.AUDIT_ENTRY, "take_back")]),
 )
-def list_own_recent_acts(caller: SignedIn, database: DatabaseDep) -> tuple[RecentAct, ...]:
+def list_own_recent_acts(
+    caller: SignedIn, visibility: CallerVisibility, database: DatabaseDep
+) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
-    return tuple(list_recent_acts(database, caller.account.id, caller.at))
+    return tuple(list_recent_acts(database, visibility, caller.account.id, caller.at))
 
 
 @work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))

@@ -242,8 +242,10 @@ class ServiceChecks(ExitStack):
         if problems is None:
             yield _build_diagnosis(Severity.UNCHECKED, "api_away", urls)
             return
+        if "acts_lost" in problems:  # the check of the workflows reports that, and the cases that it stops
+            self._reported_problems |= {"acts_lost", "workflows_stuck"}
         for code, message in problems.items():
-            if code not in {*self._reported_problems, "acts_lost"}:  # the check of the workflows reports that
+            if code not in self._reported_problems:
                 yield Diagnosis(Severity.WARNING, message)
 
     def _check_pages(self) -> Iterable[Diagnosis]:
@@ -277,6 +279,12 @@ class ServiceChecks(ExitStack):
             return
         rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)  # only a restart would use them
         repairs = WorkflowRepairer(self._get_client(), database, rulebooks)
+        if loss := self._run(repairs.losses.describe_without_recording()):  # which explains any other gap
+            chains = tuple(sorted({one.chain for one in loss.acts}))
+            yield Diagnosis(
+                Severity.DAMAGED, format_console_message("condition.acts_lost", since=loss.acts[0].at), chains
+            )
+            return
         try:  # first, because the repair that the other lines advise would void these ballots
             if keyless := self._run(repairs.list_ballots_without_key()):
                 yield _build_diagnosis(Severity.DAMAGED, "ballots_without_key", keyless, count=len(keyless))
@@ -285,8 +293,6 @@ class ServiceChecks(ExitStack):
         tells_portal = self._read_running_settings().portal_file is not None
         if missing := self._run(list_missing_schedules(self._get_client(), tells_portal=tells_portal)):
             yield _build_diagnosis(Severity.WARNING, "schedules_missing", missing, count=len(missing))
-        if loss := self._run(repairs.losses.describe_without_recording()):
-            yield Diagnosis(Severity.DAMAGED, format_console_message("condition.acts_lost", since=loss.acts[0].at))
         gaps = self._run(repairs.list_out_of_sync_cases())
         by_advice: dict[str, list[str]] = {}
         for one in gaps:

@@ -1,33 +1,42 @@
 """Tells the operator what the database has lost, and who must do what again."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 
-from suyton.adapters.persistence.maintenance.lost_acts import Loss
+from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct, OpenBallot
 from suyton.cli.base import format_console_message
 
 
-def format_loss(loss: Loss) -> Iterator[str]:
-    by_people = [one for one in loss.acts if one.needs_author]
-    automatic = [one for one in loss.acts if not one.needs_author]
+def format_loss(loss: Loss, keyless_ballots: Collection[str]) -> Iterator[str]:
+    acts = loss.acts_on_cases
     yield ""
-    yield _format("summary", count=len(loss.acts), cases=len({one.chain for one in loss.acts}))
-    for heading, acts in (("by_people", by_people), ("automatic", automatic)):
-        yield from [_format(heading)] if acts else ()
-        for one in acts:
+    yield _format("summary", count=len(acts), cases=len({one.chain for one in acts})) if acts else _format("only_votes")
+    if by_people := [one for one in acts if one.needs_author]:
+        yield _format("by_people")
+        for one in by_people:
             name = loss.names.get(one.account_id)
-            author = f"{name} ({one.account_id})" if name else one.account_id
-            key = "act" if one.needs_author else "automatic_act"
-            yield _format(key, at=one.at, author=author, tag=one.tag, title=one.title, chain=one.chain)
-    for one in loss.acts:
+            yield _format_act("act", one, author=f"{name} ({one.account_id})" if name else one.account_id)
+    if automatic := [one for one in acts if not one.needs_author]:
+        yield _format("automatic")
+        yield from (_format_act("automatic_act", one) for one in automatic)
+    for one in acts:
+        if one.recipients:
+            yield _format_act("recipients", one, recipients=one.recipients)
         if one.number:
-            key = "number_taken" if one.is_number_taken else "number"
-            yield _format(key, number=one.number, title=one.title, chain=one.chain)
-    for ballot in loss.ballots:
-        voters = ", ".join(f"{name} ({account_id})" for account_id, name in ballot.awaited.items())
-        yield from [_format("ballot", ballot=ballot.id, voters=voters)] if voters else ()
+            yield _format("number_taken" if one.is_number_taken else "number", number=one.number)
+    yield from format_open_ballots(one for one in loss.ballots if one.id not in keyless_ballots)
     yield _format("unlisted", since=loss.complete_until)
     if loss.is_accepted:
         yield _format("accepted")
+
+
+def format_open_ballots(ballots: Iterable[OpenBallot]) -> Iterator[str]:
+    for ballot in ballots:
+        if voters := ", ".join(f"{name} ({account_id})" for account_id, name in ballot.awaited.items()):
+            yield _format("ballot", ballot=ballot.id, voters=voters)
+
+
+def _format_act(key: str, act: LostAct, **facts: str) -> str:
+    return _format(key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **facts)
 
 
 def _format(key: str, **facts: object) -> str:

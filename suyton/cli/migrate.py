@@ -13,6 +13,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.base import command, exit_on_errors, var_option
+from suyton.cli.loss_report import format_open_ballots
 from suyton.cli.production import load_and_store_rulebooks, locate_stores
 from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.demo.province import choose_demo_overlay, find_demo_province_id
@@ -39,6 +40,8 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: 
         database.migrate()
         if is_restored:
             database.audit_order.skip_positions_after_restore()
+            for line in format_open_ballots(database.lost_acts.list_open_ballots()):
+                click.echo(line)
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)
             _check_service_password(settings.database_url)

@@ -155,7 +155,7 @@ def find_lists_with_missing_messages(database: Database, settling: timedelta = S
 
 def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
-    lost = {one.chain for one in report.loss.acts} if report.loss else set()
+    lost = {one.chain for one in report.loss.acts_on_cases} if report.loss else set()
     is_loss_open = report.loss is not None and not report.loss.is_accepted
     unrepaired = {one.chain for one in report.remaining} | (lost if is_loss_open else set())
     repaired = [one for one in report.found if one.chain not in unrepaired]
@@ -178,10 +178,11 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
         yield STALLED_ADVICE
     yield from (format_console_message("console.ballot_voided", ballot=one) for one in report.void_ballots)
     keyless = "console.ballot_without_key" if dry_run else "console.ballot_being_voided"
+    keyless = "console.loss.ballot_counted" if is_loss_open else keyless
     yield from (format_console_message(keyless, ballot=one) for one in report.keyless_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
     yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired if one.gap not in LOSSES)
-    yield from format_loss(report.loss) if report.loss else ()
+    yield from format_loss(report.loss, report.keyless_ballots) if report.loss else ()
 
 
 def describe_gap(found: CaseGap) -> str:

@@ -33,7 +33,7 @@ class RecentActRow:
 
 @router.get("/recent")
 def show_recent_acts(ctx: SignedIn) -> Response:
-    found = tuple(list_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
+    found = tuple(list_recent_acts(ctx.container.database, ctx.visibility, ctx.actor.account_id, ctx.now))
     bulk_act_ids = ctx.container.database.user_data.list_bulk_act_ids(ctx.actor.account_id)
 
     def get_row_key(one: RecentAct) -> str:

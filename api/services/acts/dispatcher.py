@@ -95,7 +95,7 @@ class Acts:
         )
         self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)
         self.units = UnitActs(database, papers.renderer.check_name_printable)
-        self.votes = VoteActs(database, wake_turnout_relay)
+        self.votes = VoteActs(database, wake_turnout_relay, repairs.losses)
         self._workflows = WorkflowActs(database, rulebooks, file_access, sender, self.enricher, check_text)
         self._handlers_without_workflow: dict[str, DoAct] = {
             "account": self.accounts.perform_account_act,

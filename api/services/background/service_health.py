@@ -172,7 +172,9 @@ class ServiceHealth:
 
     def check_lost_acts(self) -> Iterator[HealthProblem]:
         if lost := self._database.lost_acts.list_unaccepted():
-            yield HealthProblem("acts_lost", {"since": lost[0].at}, tuple(sorted({one.chain for one in lost})))
+            yield HealthProblem(
+                "acts_lost", {"since": lost[0].at}, tuple(sorted({one.chain for one in lost if not one.is_vote}))
+            )
 
     def check_audit_log(self) -> Iterator[HealthProblem]:
         since = self._began_at

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from api.services.queries.ways_back import find_undo_act
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG
 
@@ -46,8 +47,8 @@ class RecentAct:
 _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
 
 
-def list_recent_acts(database: Database, account_id: str, at: datetime) -> Iterator[RecentAct]:
-    query = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD)
+def list_recent_acts(database: Database, visibility: Visibility, account_id: str, at: datetime) -> Iterator[RecentAct]:
+    query = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD, visible_to=visibility.unredacted)
     entries = database.case_queries.list_audit_entries(query, limit=MAX_ENTRIES).items
     # Votes are independent: a later vote does not follow from an earlier one.
     positions = {(one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG}

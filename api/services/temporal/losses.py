@@ -24,9 +24,12 @@ from suyton.adapters.persistence.maintenance.lost_acts import ConfirmedActs, Los
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
+from suyton.domain.ballot.ballot import BallotReceipt
+from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.errors import build_acts_lost_error
 from suyton.ports.repositories import RecordedDecision
 from workflows.base.ids import act_key_of_update
+from workflows.messages import MAX_WORKFLOW_TITLE_CHARS
 
 IS_CASE = 'WorkflowType IN ("NominationWorkflow", "BlocRoundWorkflow", "CouncilSessionWorkflow", "DecisionWorkflow")'
 HAS_NUMBER = 'WorkflowType = "DecisionWorkflow" AND Stage IN ("numbered", "issued")'
@@ -53,19 +56,27 @@ class LossDetector:
         self._receipts.append(receipt)
         return await run_in_threadpool(self._lost_acts.is_stored, receipt)
 
+    def remember_vote(self, vote: BallotReceipt) -> None:
+        """Keep a vote's receipt for `has_lost_recent_receipt`, because no workflow has it."""
+        self._receipts.append(
+            Receipt(f"ballot:{vote.ballot_id}", vote.sequence, "", CAST_TAG, vote.cast_at, "", vote.hash)
+        )
+
     async def has_lost_recent_receipt(self) -> bool:
         """Check the receipts since the last call, and the newest before that: any later loss includes the newest."""
         receipts = [*self._receipts]
-        is_sound = await run_in_threadpool(lambda: all(map(self._lost_acts.is_stored, receipts)))
-        newest = max(receipts, key=lambda one: one.at) if receipts and is_sound else None
+        lost = await run_in_threadpool(lambda: [one for one in receipts if not self._lost_acts.is_stored(one)])
+        for vote in (one for one in lost if one.tag == CAST_TAG):
+            await run_in_threadpool(self._lost_acts.record, ConfirmedActs(vote.chain, "", (vote,), {}))
+        newest = max(receipts, key=lambda one: one.at) if receipts and not lost else None
         checked = {one for one in receipts if one is not newest}
         self._receipts = deque((one for one in self._receipts if one not in checked), RECEIPTS_REMEMBERED)
-        return not is_sound
+        return bool(lost)
 
     async def check_case(self, chain: str) -> None:
         """Raise StaleRevision if the case has lost acts, and their loss is not accepted yet."""
         await self.record_case(chain)
-        await run_in_threadpool(self._lost_acts.check_case, chain)
+        await run_in_threadpool(self._lost_acts.check_cases, chain)
 
     async def check_latest_numbers(self, chain: str) -> None:
         """Raise StaleRevision if the database has lost acts. Nobody may have noticed yet, so ask Temporal first."""
@@ -128,8 +139,10 @@ class LossDetector:
         updates = (one.workflow_execution_update_accepted_event_attributes.protocol_instance_id for one in events)
         authors = {act_key_of_update(id_): id_.partition(":")[0] for id_ in updates if id_}
         summaries = (one.user_metadata.summary for one in events[:1] if one.user_metadata.HasField("summary"))
-        titles = [title async for _, title in self._decode(summaries)]
-        return ConfirmedActs(chain, titles[0] if titles else chain, tuple(receipts.values()), authors, decision)
+        title = "".join([one async for _, one in self._decode(summaries)]) or chain
+        if len(title) == MAX_WORKFLOW_TITLE_CHARS:
+            title = decision.title if decision else f"{title}…"
+        return ConfirmedActs(chain, title, tuple(receipts.values()), authors, decision)
 
     async def _decode(self, payloads: Iterable[Payload]) -> AsyncIterator[tuple[Payload, Any]]:
         """Yield each payload that can be read, decrypted, with its value."""

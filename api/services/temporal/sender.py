@@ -107,7 +107,7 @@ class ActSender:
 
     def check_no_acts_lost(self, sent_act: SentAct) -> None:
         """Raise StaleRevision if the act's case is known to have lost acts, and awaits its repair."""
-        self._lost_acts.check_case(sent_act.chain)
+        self._lost_acts.check_cases(sent_act.chain)
 
     async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
         """Wait until the pending messages of a new act's case, and of the nominations that it names, are processed.

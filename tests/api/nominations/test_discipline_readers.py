@@ -99,6 +99,15 @@ async def test_whoever_is_shown_no_measure_is_not_logged(anonymous_client, servi
     assert (answer.status_code, take_readers(service.database, awarded["subject"])) == (200, set())
 
 
+async def test_an_officer_who_confirmed_a_measure_is_logged_when_their_recent_acts_show_it(anonymous_client, service):
+    case = await propose_person(anonymous_client, "in_appraisal")
+    record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
+    office = await sign_in_client(anonymous_client, OFFICE)
+    take_readers(service.database, case["subject_id"])
+    await office.read("/recent-acts")
+    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+
+
 async def test_a_refusal_that_names_a_measure_logs_its_reader(anonymous_client, service):
     case, office = (
         await propose_person(anonymous_client, "in_appraisal"),

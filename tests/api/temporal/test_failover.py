@@ -1,4 +1,4 @@
-"""What the API answers about a case that the database has lost altogether."""
+"""What the API answers about a case of which the database has lost acts."""
 
 import sqlite3
 from contextlib import closing
@@ -7,7 +7,8 @@ import httpx
 import pytest
 
 from api.services.temporal.full_repair import repair_all
-from tests.api.callers import sign_in_client
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
@@ -50,3 +51,15 @@ async def test_a_lost_proposal_is_refused_until_the_repair_and_then_stored(servi
         stored = await unit.do("/nominations", proposal, 201, key="propose")
         [entry] = await unit.read_list(f"/nominations/{stored['id']}/history")
         assert stored["hash"] == entry["hash"] != lost["hash"]
+
+
+async def test_a_nominee_whose_award_is_lost_joins_no_other_decision_before_the_repair(service, anonymous_client):
+    case = await create_nomination_at(anonymous_client, "awaiting_decision")
+    office = await sign_in_client(anonymous_client, "so-noi-vu")
+    with closing(sqlite3.connect(":memory:")) as standby:
+        get_sqlite_connection(service.database).backup(standby)
+        await advance_nomination(anonymous_client, case["id"], "awarded")
+        standby.backup(get_sqlite_connection(service.database))
+    await service.app.state.container.repairs.losses.record_case(f"nomination:{case['id']}")
+    draft = {"award_id": case["award_id"], "nomination_ids": [case["id"]], "title": "Tặng", "signer_id": "pho-chu-tich"}
+    assert read_problem(await office.act("/decisions", draft)) == (503, "stale_revision")

@@ -9,12 +9,14 @@ from unittest.mock import AsyncMock
 import pytest
 from sqlalchemy.exc import OperationalError
 
+from api.services.acts.votes import VoteActs
 from api.services.background.service_health import ServiceHealth
-from api.services.temporal.full_repair import repair_all
+from api.services.temporal.full_repair import RepairReport, repair_all
 from api.services.temporal.losses import HAS_NUMBER, LossWatch
 from api.services.temporal.reconciler import Reconciler
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.cli.repair import format_repair_report
+from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import Number
 from suyton.domain.errors import NumberTaken, StaleRevision
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
@@ -171,7 +173,8 @@ async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_d
         await office.wait_for_workflow_end(ours)
     await wait_until_listed(office, f'WorkflowId = "decision:{lost}"')
     report = await repair_all(office.database, repairs, trust_database=True)
-    assert "! Number 01/QĐ-UBND belongs to" in "\n".join(format_repair_report(report, dry_run=False))
+    printed = "\n".join(format_repair_report(report, dry_run=False))
+    assert f"{office.get_nomination(ours).unit_name} [1].\n  Its number 01/QĐ-UBND and" in printed
 
     drafts = [await office.put_in_draft(one) for one in (other, ours)]
     for one in drafts:
@@ -201,6 +204,36 @@ async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_m
     assert "This is now repaired" not in printed
     assert (await office.count_notices(author))["your_act_lost"] == 1
     assert (await office.count_notices(voter))["vote_may_be_lost"] == 1
+
+
+async def test_a_failover_that_loses_only_a_vote_is_found_by_the_process_that_took_it(office, repairs, tmp_path):
+    await office.create_nominations_at(2, "in_ballot")
+    voter, votes = office.officers[0], VoteActs(office.database, lambda: None, repairs.losses)
+    watch = LossWatch(repairs.losses)
+    async with lost_in_failover(office):
+        await votes.cast_vote(voter, "vote", office.round.ballot_id, {}, Choice.YES)
+        await watch.run_once()
+        assert await list_troubles(office, tmp_path) == set()
+    await watch.run_once()
+    assert await list_troubles(office, tmp_path) == {"acts_lost"}
+
+    report = await repair_all(office.database, repairs, trust_database=True)
+    assert f"! Ballot {office.round.ballot_id} is open" in "\n".join(format_repair_report(report, dry_run=False))
+    assert (await office.count_notices(voter))["vote_may_be_lost"] == 1
+
+
+async def test_a_ballot_whose_count_is_lost_is_not_also_listed_as_open(office, repairs):
+    nominations, chain = await office.create_nominations_at(2, "in_ballot"), office.round_chain
+    async with lost_in_failover(office):
+        await office.cast_votes(office.officers, nominations)
+        await office.wait_for_stage(nominations, "acclaimed")
+    await repairs.losses.record_case(chain)
+    report = RepairReport((), (), keyless_ballots=await repairs.list_ballots_without_key())
+    printed = "\n".join(
+        format_repair_report(replace(report, loss=office.database.lost_acts.describe_loss()), dry_run=False)
+    )
+    assert ("`--by-register` voids the ballot" in printed, "is open" in printed) == (True, False)
+    assert len((await repair_all(office.database, repairs, trust_database=True)).void_ballots) == 1
 
 
 async def test_events_after_a_loss_never_reuse_the_position_of_a_lost_one(office, repairs):

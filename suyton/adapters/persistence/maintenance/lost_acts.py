@@ -4,6 +4,7 @@ Until the operator accepts their loss, they mark the database as incomplete. Aft
 Temporal's receipts of them raise no second alarm.
 """
 
+import logging
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import datetime
@@ -21,7 +22,7 @@ from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.errors import build_acts_lost_error
 from suyton.ports import Notice
 
@@ -32,6 +33,8 @@ STEP_KEY_ENDINGS = (":prepare", ":number")
 
 _LOCK = 0x5375594C6F7374
 """The advisory lock for recording lost acts; any fixed number will do."""
+
+log = logging.getLogger("suyton.lost_acts")
 
 _IS_UNACCEPTED = LostActRow.accepted_at.is_(None)
 _FIND_HASH = select(EntryRow.hash).filter_by(chain=bindparam("chain"), sequence=bindparam("sequence"))
@@ -61,10 +64,16 @@ class LostAct:
     at: datetime
     account_id: str
     """Empty if the service did the act by itself."""
+    recipients: str = ""
+    """A decision's recipients with their golden-book numbers. Only its last lost act has these and the number."""
     number: str = ""
-    """The decision's number, on its last lost act."""
     is_number_taken: bool = False
     """Whether another decision had got that number before the loss was found."""
+
+    @property
+    def is_vote(self) -> bool:
+        """Whether it is a vote. Only the process that took a vote has its receipt, so most lost votes stay unknown."""
+        return self.chain.startswith("ballot:")
 
     @property
     def needs_author(self) -> bool:
@@ -94,6 +103,10 @@ class Loss:
     ballots: tuple[OpenBallot, ...]
     is_accepted: bool = False
 
+    @property
+    def acts_on_cases(self) -> list[LostAct]:
+        return [one for one in self.acts if not one.is_vote]
+
 
 class LostActs(Queries):
     def is_stored(self, receipt: Receipt) -> bool:
@@ -118,14 +131,19 @@ class LostActs(Queries):
             insert_missing_rows(session, LostActRow, [asdict(one) for one in lost])
             if confirmed.decision and lost[-1].number:
                 reserve_numbers(session, confirmed.decision)
+        log.error("acts.lost", extra={"chain": confirmed.chain, "count": len(lost)})
 
     def list_unaccepted(self) -> tuple[LostAct, ...]:
         return self._list_as_dataclasses(LostAct, select(LostActRow).where(_IS_UNACCEPTED).order_by(LostActRow.at))
 
-    def check_case(self, chain: str) -> None:
-        """Raise StaleRevision if the case has lost acts, and their loss is not accepted yet."""
-        if self._find_first_value(select(LostActRow.hash).where(_IS_UNACCEPTED, LostActRow.chain == chain).limit(1)):
-            raise build_acts_lost_error(chain)
+    def check_cases(self, *chains: str) -> None:
+        """Raise StaleRevision if one of the cases has lost acts, and their loss is not accepted yet."""
+        if affected := {*self._list_values(select(LostActRow.chain).where(_IS_UNACCEPTED))}.intersection(chains):
+            raise build_acts_lost_error(min(affected))
+
+    def list_open_ballots(self) -> tuple[OpenBallot, ...]:
+        with self._transactions.open_read_session() as session:
+            return _list_open_ballots(session)
 
     def describe_loss(self, unrecorded: Sequence[LostAct] = ()) -> Loss | None:
         """Describe the loss that is not accepted yet, including these acts; return None if there is none."""
@@ -140,18 +158,20 @@ class LostActs(Queries):
     def accept(self, loss: Loss, at: datetime) -> Loss:
         """Clear the mark, and notify everybody who has an act to repeat."""
         with self._transactions.open_write_session() as session:
-            for one in loss.acts:  # a title may name a person, and would outlast the dossier
-                session.execute(update(LostActRow).filter_by(hash=one.hash).values(accepted_at=at, title=""))
+            without_names = update(LostActRow).values(title="", recipients="")  # they would outlast the dossier
+            for one in loss.acts:
+                session.execute(without_names.filter_by(hash=one.hash).values(accepted_at=at))
             chains = select(EntryRow.chain).where(EntryRow.chain.in_({one.chain for one in loss.acts}))
             insert_notices(session, build_loss_notices(loss, {*session.scalars(chains.distinct())}, at))
         return replace(loss, is_accepted=True)
 
 
 def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
+    numbered = {one.chain: f"{one.title} ({one.number})" for one in loss.acts if one.number}
     for act in loss.acts:
         if act.needs_author:
             subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
-            facts = {"title": act.title, "tag": act.tag, "done_at": act.at.isoformat()}
+            facts = {"title": numbered.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
             yield Notice(f"lost:{act.hash}", Role.PROCESS, "", subject, "your_act_lost", at, act.account_id, facts)
     for ballot in loss.ballots:
         facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
@@ -169,9 +189,16 @@ def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]
         for one in confirmed.receipts
         if one.hash not in hashes
     ]
+    if lost and decision:
+        lost[-1] = replace(lost[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
     if lost and decision and decision.stage.has_number:
         lost[-1] = replace(lost[-1], number=decision.number, is_number_taken=is_number_taken(session, decision))
     return tuple(lost)
+
+
+def _format_recipient(recipient: Recipient) -> str:
+    name = ", ".join(filter(None, (recipient.name, recipient.unit_name)))
+    return f"{name} [{recipient.golden_number}]" if recipient.golden_number else name
 
 
 def _find_complete_until(session: Session, first_lost_at: datetime) -> datetime:

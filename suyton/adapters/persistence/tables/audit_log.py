@@ -115,6 +115,7 @@ class LostActRow(Base):
     tag: Mapped[str]
     at: Mapped[datetime]
     account_id: Mapped[str]
+    recipients: Mapped[str]
     number: Mapped[str]
     is_number_taken: Mapped[bool]
     accepted_at: Mapped[datetime | None]

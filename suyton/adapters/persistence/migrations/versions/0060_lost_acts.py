@@ -21,6 +21,7 @@ def upgrade() -> None:
         sa.Column("tag", sa.Text(), nullable=False),
         sa.Column("at", MOMENT, nullable=False),
         sa.Column("account_id", sa.Text(), nullable=False),
+        sa.Column("recipients", sa.Text(), nullable=False),
         sa.Column("number", sa.Text(), nullable=False),
         sa.Column("is_number_taken", sa.Boolean(), nullable=False),
         sa.Column("accepted_at", MOMENT, nullable=True),
