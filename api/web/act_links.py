@@ -50,6 +50,7 @@ _SHEET_ROUTE_NAMES = {one.act.value: get_request_name(one) for one in SHEET_REQU
 _USUAL_FIELDS: Mapping[str, tuple[str, ...]] = {
     "nominations-propose": ("dossier",),
     "nominations-resubmit": ("dossier",),
+    "nominations-pass_appraisal": ("remark",),  # which only a case with every condition proven can do without
     "rounds-break_tie": ("nomination_ids",),
     "sittings-break_tie": ("nomination_ids",),
     "decisions-sign": ("secret",),
@@ -58,7 +59,7 @@ _USUAL_FIELDS: Mapping[str, tuple[str, ...]] = {
     "decisions-issue_on_paper": ("scan",),
     "decisions-correct": ("names",),
 }
-"""By operation, the fields that its schema leaves optional only because there is another way to give them."""
+"""By operation, the fields that its schema leaves optional, although the usual request needs them."""
 
 
 @dataclass(frozen=True)

@@ -40,7 +40,7 @@ GAP_DESCRIPTIONS = {
     Gap.UNHEARD: "{registered} of its messages to other cases are not delivered",
     Gap.UNCOUNTED: "its vote is over, but is not counted",
     Gap.STRANDED: "a nomination still waits for it; `suyton verify invariants` names that nomination",
-    Gap.AHEAD: "its workflow knows of {known} acts, of which the database has lost all but {registered}",
+    Gap.AHEAD: "its workflow knows of {known} acts, the database only of {registered}",
     Gap.CASE_LOST: "the database lacks this case; --by-register ends its workflow, and users must enter it again",
     Gap.RULES_LOST: "the database lacks its rules, so no worker can run its workflow",
     Gap.SILENT: "its workflow does not answer",

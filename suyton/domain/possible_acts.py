@@ -60,13 +60,7 @@ _REFUSALS_OF_ANY_INPUT = (
 )
 """Any other refusal of a trial may be due to a placeholder, so its act counts as possible."""
 
-_REFUSALS_OF_EMPTY_FIELD = (
-    errors.ReasonMissing,
-    errors.ScanMissing,
-    errors.PaperNotAttached,
-    errors.StandInIncomplete,
-    errors.PassUnexplained,
-)
+_REFUSALS_OF_EMPTY_FIELD = (errors.ReasonMissing, errors.ScanMissing, errors.PaperNotAttached, errors.StandInIncomplete)
 _TEXT = "-"
 _FILE = DocumentReference("", 0, "application/pdf")
 _EMPTY_BY_MARKER = {"reason": "", "remark": "", "file": None}

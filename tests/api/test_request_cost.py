@@ -19,11 +19,11 @@ MOST = {
     "first use of a token": (4, 2),
     "who am I": (1, 2),
     "upload": (5, 2),
-    "proposal": (27, 3),  # four are the final check's
+    "proposal": (28, 4),  # four statements are the final check's
     "a case, by its unit": (4, 2),
     "a case, by the office": (3, 2),
     "tasks": (5, 2),
-    "act": (3, 2),
+    "act": (4, 3),  # one of each finds the receipt in the audit log
 }
 
 

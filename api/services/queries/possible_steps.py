@@ -8,7 +8,6 @@ from itertools import groupby
 from typing import Any
 
 from api.services.acts.round_facts import are_awards_signed
-from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.next_steps import NextStep, list_due_steps
 from api.services.queries.open_awards import can_unit_still_propose
 from api.services.queries.retention import get_retention_end_date
@@ -139,10 +138,6 @@ class CallerSteps:
         if isinstance(case, Nomination) and case.is_closed:
             with suppress(errors.RulesMissing, errors.AwardUnknown):
                 return {"keep_until": get_retention_end_date(case, self.rulebooks)}
-        if isinstance(case, Nomination) and self._may_appraise(case):
-            with suppress(errors.AwardUnknown):
-                visibility = self.visibility.unlogged
-                return {"judgement": judge_eligibility_for_reader(database, case, rulebook, self.at, visibility)}
         if isinstance(case, Sitting) and not case.is_closed:
             return {"council": database.accounts.get_council_for_sitting(case.council_id, self.at)}
         if isinstance(case, BlocRound) and case.stage not in STAGES_BEFORE_ADOPTION:
@@ -155,10 +150,6 @@ class CallerSteps:
                 "is_signed": are_awards_signed(queries, nominations, rulebook),
             }
         return {}
-
-    def _may_appraise(self, case: Nomination) -> bool:
-        is_officer = self.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, self.at)
-        return is_officer and case.stage is NominationStage.IN_APPRAISAL
 
     def _is_ruled_out(self, case: Any, request: Request[Any]) -> bool:
         """Return whether the request is refused because of another case or of the province's settings."""

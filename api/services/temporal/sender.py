@@ -162,17 +162,14 @@ class ActSender:
             pending = handle.execute_update(sent_act.update_name, sent_act.request, **_build_update_options(sent_act))
             return await self._await_receipt(sent_act, pending)
         except (NotRunning, errors.DomainError) as error:
-            # If a refused request is corrected and sent with the same key, Temporal repeats the refusal.
-            is_about_other = isinstance(error, errors.DomainError) and error.input_hash not in {
-                "",
-                sent_act.request.asked,
-            }
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
             may_wait = may_repeat and not sent_act.is_on_list_case
-            if (may_repeat and is_about_other) or (may_wait and await self.wait_for_pending_updates(sent_act)):
+            if may_wait and await self.wait_for_pending_updates(sent_act):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
-            if obstacle is Obstacle.GONE and may_repeat:
+            # Temporal repeats an accepted update's refusal, also for a corrected request or after its cause is gone.
+            may_be_old = isinstance(error, errors.DomainError) and bool(error.input_hash)
+            if may_repeat and (obstacle is Obstacle.GONE or (obstacle is Obstacle.LASTING and may_be_old)):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, errors.DomainError):
                 _raise_refusal_or_retry_error(error, obstacle)

@@ -57,6 +57,7 @@ OFFICE_ROLES = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED})
 
 
+NUMBERED = "clerk:decision:numbered"
 RENUMBERED = "clerk:decision:renumbered"
 """The audit tag of the act that makes the database assign another number."""
 ENTRY_CORRECTED = "clerk:decision:entry_corrected"
@@ -107,7 +108,7 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.NUMBER, at={Stage.SIGNED}, to=Stage.NUMBERED, by=(Role.RECORDS_CLERK,),
-            tag="clerk:decision:numbered", undone_by=Act.RELEASE_NUMBER, departure=USUAL,
+            tag=NUMBERED, undone_by=Act.RELEASE_NUMBER, departure=USUAL,
         ),
         define_transition(
             Act.RENUMBER, at={Stage.NUMBERED}, by=(Role.RECORDS_CLERK,),

@@ -22,6 +22,7 @@ from tests.factories.databases import set_up_province
 from tests.fixtures.offices import run_office
 from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import build_test_settings
+from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust
@@ -62,6 +63,13 @@ class Signing:
 
     async def do(self, who: ApiClient, act: str, key: str) -> Json:
         return await who.do(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
+
+
+@pytest.fixture
+async def dev_server() -> AsyncIterator[WorkflowEnvironment]:
+    """One of its own: the application would take the decisions of other tests for ones that its database has lost."""
+    async with running_dev_server() as environment:
+        yield environment
 
 
 @pytest.fixture

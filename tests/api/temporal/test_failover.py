@@ -7,6 +7,7 @@ import httpx
 import pytest
 
 from api.services.temporal.full_repair import repair_all
+from api.web.templating import build_case_url
 from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
@@ -46,8 +47,11 @@ async def test_a_lost_proposal_is_refused_until_the_repair_and_then_stored(servi
         await wait_until(lambda: client.get("/health/ready"), lambda answer: "acts_lost" in answer.text)
 
         await repair_all(service.database, service.app.state.container.repairs, trust_database=True)
-        notices = [one["code"] for one in await unit.read_list("/notices")]
-        assert notices.count("your_act_lost") == 1 + has_ended
+        notices = [one for one in await unit.read_list("/notices") if one["code"] == "your_act_lost"]
+        to_repeat = [lost["tag"], "unit:nomination:withdrawn"][: 1 + has_ended]
+        assert [(one["facts"]["tag"], build_case_url(one["subject"])) for one in notices] == [
+            (one, "") for one in to_repeat
+        ]
         stored = await unit.do("/nominations", proposal, 201, key="propose")
         [entry] = await unit.read_list(f"/nominations/{stored['id']}/history")
         assert stored["hash"] == entry["hash"] != lost["hash"]

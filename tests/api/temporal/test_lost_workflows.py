@@ -52,6 +52,20 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_
     assert len(service.database.case_queries.list_chain_entries(f"round:{name}")) == 2
 
 
+async def test_a_refusal_is_not_repeated_to_its_key_once_another_case_has_removed_its_cause(service, anonymous_client):
+    leader, unit = [await sign_in_client(anonymous_client, one) for one in (UNITS[0], UNITS[2])]
+    name = await opened(service, leader, 2021)
+    finals = [{"unit_id": one, "score": 90 + place} for place, one in enumerate(UNITS)]
+    for score in finals:
+        await (await sign_in_client(anonymous_client, score["unit_id"])).do(f"/rounds/{name}/self-scores", score)
+    await leader.do(f"/rounds/{name}/adoption", {"finals": finals})
+    opening = f"/rounds/{name}/ballot", {"closes_at": format_days_ahead(1)}
+    assert read_problem(await leader.act(*opening, key="open")) == (409, "step_missing")
+    body = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x", "dossier": await unit.dossier()}
+    await unit.do("/nominations", body, 201)
+    await leader.do(*opening, key="open")
+
+
 async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, anonymous_client):
     name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2017)
     unit = await sign_in_client(anonymous_client, UNITS[2])

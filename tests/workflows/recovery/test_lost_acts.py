@@ -17,8 +17,9 @@ from api.services.temporal.reconciler import Reconciler
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.cli.repair import format_repair_report
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.requests import Number
-from suyton.domain.errors import NumberTaken, StaleRevision
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.requests import Number, ReleaseNumber, Renumber
+from suyton.domain.errors import NumberTaken, StaleRevision, StepMissing
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
@@ -182,6 +183,46 @@ async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_d
     assert [read_numbers(office, one) for one in drafts] == [("02", [2]), ("01", [1])]
     await repairs.losses.record_all()  # the lost decision's run is still in Temporal
     assert office.database.lost_acts.describe_loss() is None
+
+
+async def test_two_lost_corrections_of_one_award_each_keep_their_number(office, repairs):
+    granted, other = await office.create_nominations_at(2, "awaiting_decision")
+    grant = await office.put_in_draft(granted)
+    await office.sign_and_issue(grant)
+    await office.wait_for_workflow_end(granted)
+
+    async def correct(name):
+        correction = await office.create_change_draft(
+            grant, {granted: name}, kind=DecisionKind.CORRECT, explanation="Sai tên"
+        )
+        await office.sign_and_issue(correction)
+        await wait_until_listed(office, f'WorkflowId = "decision:{correction}" AND ExecutionStatus = "Completed"')
+        return read_numbers(office, correction)[0]
+
+    async with lost_in_failover(office):
+        assert [await correct("Sở A"), await correct("Sở B")] == ["02", "03"]
+    await repair_all(office.database, repairs, trust_database=True)
+    await office.sign_and_issue(unrelated := await office.put_in_draft(other))
+    assert [read_numbers(office, unrelated)[0], await correct("Sở A"), await correct("Sở B")] == ["04", "02", "03"]
+
+
+@pytest.mark.parametrize("is_released", [False, True])
+async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_repeated(office, repairs, is_released):
+    [decision] = await create_signed_decisions(office, 1)
+    await office.assign_number(decision)
+    change = ReleaseNumber(office.clerk, "Nhầm số") if is_released else Renumber(office.clerk, 90, "Nhầm số")
+    async with lost_in_failover(office):
+        await office.send_update(f"decision:{decision}", change)
+    await repair_all(office.database, repairs, trust_database=True)
+    with pytest.raises(StepMissing) as refusal:
+        await office.seal_and_issue(decision)
+    assert refusal.value.facts["act"] == change.act
+
+    await office.send_update(f"decision:{decision}", change)
+    if is_released:
+        await office.assign_number(decision)
+    await office.seal_and_issue(decision)
+    assert read_numbers(office, decision)[0] == ("01" if is_released else "90")
 
 
 async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_must_act_again(office, repairs):

@@ -1,20 +1,24 @@
 """The numbers of decisions that the database has lost. A sealed PDF bears them, so no other decision may get them.
 
 A lost decision may have to be drafted again under a new id. So a reservation is held by the decision's kind and
-recipients, and only a decision with the same ones gets the numbers back.
+recipients, and only a decision with the same ones gets the numbers back. Of several reservations it gets the lowest.
 """
 
 from hashlib import sha256
 
-from sqlalchemy import delete, select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
-from suyton.adapters.persistence.tables.audit_log import LostActRow
+from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import NumberGivenRow
+from suyton.domain.authority import Role
 from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, Decision
 from suyton.domain.decision.issue import get_decision_date
-from suyton.domain.errors import build_acts_lost_error
+from suyton.domain.decision.procedure import NUMBER_RELEASED, NUMBERED, RENUMBERED, DecisionAct
+from suyton.domain.errors import StepMissing, build_acts_lost_error
+
+_NUMBER_CHANGES = {RENUMBERED: DecisionAct.RENUMBER, NUMBER_RELEASED: DecisionAct.RELEASE_NUMBER}
 
 
 def check_numbering_allowed(session: Session, decision: Decision) -> None:
@@ -23,57 +27,80 @@ def check_numbering_allowed(session: Session, decision: Decision) -> None:
         raise build_acts_lost_error(decision.chain)
 
 
+def check_no_number_change_lost(session: Session, decision: Decision) -> None:
+    """Raise StepMissing if the decision's number was corrected or freed in a lost act, and may be on another PDF."""
+    of_number = match_chains_and_tags([decision.chain], [NUMBERED, *_NUMBER_CHANGES])
+    numbered_at = select(func.max(EntryRow.at)).where(of_number).scalar_subquery()
+    lost = select(LostActRow.tag).filter_by(chain=decision.chain).order_by(LostActRow.at)
+    if tag := session.scalar(lost.where(LostActRow.tag.in_(_NUMBER_CHANGES), LostActRow.at > numbered_at)):
+        raise StepMissing(act=_NUMBER_CHANGES[tag], role=Role.RECORDS_CLERK)
+
+
 def reserve_numbers(session: Session, lost: Decision) -> None:
     """Reserve a lost decision's number and its golden-book numbers, where they are free."""
-    numbers = [(lost.symbol, _parse_number(lost), _name_holder(lost))]
-    certificates = zip(lost.standing, _name_golden_holders(lost), strict=True)
-    numbers += [(GOLDEN_BOOK_SERIES, one.golden_number, holder) for one, holder in certificates if one.golden_number]
-    series = {"province_id": lost.province_id, "year": get_decision_date(lost).year}
-    for symbol, number, holder in numbers:
-        insert_if_absent(session, NumberGivenRow, **series, symbol=symbol, number=number, decision_id=holder)
+    holder, year = _name_holder(lost), get_decision_date(lost).year
+    numbers = [(lost.symbol, _parse_number(lost), "")]
+    numbers += [
+        (GOLDEN_BOOK_SERIES, one.golden_number, one.nomination_id) for one in lost.standing if one.golden_number
+    ]
+    for symbol, number, nomination_id in numbers:
+        row = {"province_id": lost.province_id, "year": year, "symbol": symbol, "number": number}
+        insert_if_absent(session, NumberGivenRow, **row, decision_id=f"{holder}{year}/{number}:{nomination_id}")
 
 
 def is_number_taken(session: Session, decision: Decision) -> bool:
     """Return whether another decision has this decision's number, or a reservation of it."""
     series = decision.province_id, get_decision_date(decision).year, decision.symbol
     given = session.get(NumberGivenRow, (*series, _parse_number(decision)))
-    return given is not None and given.decision_id not in {decision.id, _name_holder(decision)}
+    return (
+        given is not None
+        and given.decision_id != decision.id
+        and not given.decision_id.startswith(_name_holder(decision))
+    )
 
 
 def find_reserved_number(session: Session, decision: Decision, year: int) -> int:
     """Return the number that is reserved for the decision in this year, or 0."""
-    query = select(NumberGivenRow.number).filter_by(decision_id=_name_holder(decision), year=year)
-    return session.scalar(query) or 0
+    return next((one.number for one in _list_reservations(session, decision, year, decision.symbol)), 0)
 
 
 def take_reserved_number(session: Session, decision: Decision, year: int, requested: int) -> int:
     """End the decision's reservation and return its number, unless the clerk has requested another."""
-    reserved = find_reserved_number(session, decision, year)
-    if not reserved or requested not in {0, reserved}:
-        return requested
-    session.execute(delete(NumberGivenRow).filter_by(decision_id=_name_holder(decision)))
-    return reserved
+    for one in _list_reservations(session, decision, year, decision.symbol):
+        if requested in {0, one.number}:
+            _end_reservations(session, [one])
+            return one.number
+    return requested
 
 
 def take_reserved_golden_numbers(session: Session, decision: Decision, year: int) -> list[int]:
     """End the reservations of the decision's certificates and return their numbers, unless the clerk typed others."""
-    holders = _name_golden_holders(decision)
-    is_reserved = NumberGivenRow.decision_id.in_(holders) & (NumberGivenRow.year == year)
-    reserved = dict(session.execute(select(NumberGivenRow.decision_id, NumberGivenRow.number).where(is_reserved)).all())
-    if len(reserved) < len(holders) or decision.standing[0].golden_number not in {0, reserved[holders[0]]}:
+    highest_first = reversed(_list_reservations(session, decision, year, GOLDEN_BOOK_SERIES))
+    holder = _name_holder(decision)
+    lowest = {one.decision_id.removeprefix(holder).partition(":")[2]: one for one in highest_first}
+    rows = [lowest[one.nomination_id] for one in decision.standing if one.nomination_id in lowest]
+    if len(rows) < len(decision.standing) or decision.standing[0].golden_number not in {0, rows[0].number}:
         return []
-    session.execute(delete(NumberGivenRow).where(is_reserved))
-    return [reserved[one] for one in holders]
+    _end_reservations(session, rows)
+    return [one.number for one in rows]
+
+
+def _list_reservations(session: Session, decision: Decision, year: int, symbol: str) -> list[NumberGivenRow]:
+    series = select(NumberGivenRow).filter_by(province_id=decision.province_id, year=year, symbol=symbol)
+    held = series.where(NumberGivenRow.decision_id.startswith(_name_holder(decision)))
+    return [*session.scalars(held.order_by(NumberGivenRow.number))]
+
+
+def _end_reservations(session: Session, rows: list[NumberGivenRow]) -> None:
+    for one in rows:
+        session.delete(one)
+    session.flush()
 
 
 def _name_holder(decision: Decision) -> str:
+    """Return the prefix of the `decision_id` of the decision's reservations."""
     recipients = " ".join(sorted(one.nomination_id for one in decision.standing))
-    return f"lost:{decision.kind.value}:{sha256(recipients.encode()).hexdigest()}"
-
-
-def _name_golden_holders(decision: Decision) -> list[str]:
-    holder = _name_holder(decision)
-    return [f"{holder}:{one.nomination_id}" for one in decision.standing]
+    return f"lost:{decision.kind.value}:{sha256(recipients.encode()).hexdigest()}:"
 
 
 def _parse_number(decision: Decision) -> int:

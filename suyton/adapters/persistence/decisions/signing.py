@@ -20,7 +20,10 @@ from suyton.adapters.persistence.audit.log import (
     read_chain_entries,
 )
 from suyton.adapters.persistence.decisions.changes import refresh_cited_grant_details
-from suyton.adapters.persistence.decisions.reserved_numbers import check_numbering_allowed, take_reserved_number
+from suyton.adapters.persistence.decisions.reserved_numbers import (
+    check_numbering_allowed,
+    take_reserved_number,
+)
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.records.subject_names import find_current_nominee_names

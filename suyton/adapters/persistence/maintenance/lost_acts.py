@@ -8,6 +8,7 @@ import logging
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import datetime
+from textwrap import shorten
 
 from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import Session
@@ -26,10 +27,12 @@ from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.errors import build_acts_lost_error
 from suyton.ports import Notice
 
-LOST_SUBJECT = "service:lost"
-"""The subject of a notice about a case that the database lacks altogether."""
+LOST_SUBJECT = "lost:case"
+"""The subject of a notice about a case that the database lacks altogether. It has no page."""
 STEP_KEY_ENDINGS = (":prepare", ":number")
 """The acts that the service adds to a signature or a seal."""
+MAX_RECIPIENTS_CHARS = 200
+"""The most that a notice says of a decision's recipients. The operator's list has them all."""
 
 _LOCK = 0x5375594C6F7374
 """The advisory lock for recording lost acts; any fixed number will do."""
@@ -167,17 +170,32 @@ class LostActs(Queries):
 
 
 def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
-    numbered = {one.chain: f"{one.title} ({one.number})" for one in loss.acts if one.number}
-    for act in loss.acts:
+    """Yield the notices. A user's list begins with the last one stored, so that of the first act comes last."""
+    decisions = {one.chain: _describe_decision(one) for one in loss.acts if one.recipients}
+    for act in reversed(loss.acts):
         if act.needs_author:
             subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
-            facts = {"title": numbered.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
-            yield Notice(f"lost:{act.hash}", Role.PROCESS, "", subject, "your_act_lost", at, act.account_id, facts)
+            facts = {"title": decisions.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
+            yield Notice(
+                f"lost:{act.hash}",
+                Role.PROCESS,
+                "",
+                subject,
+                "your_act_lost",
+                at,
+                act.account_id,
+                facts,
+            )
     for ballot in loss.ballots:
         facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
         for voter_id in ballot.awaited:
             key = f"lost:{loss.acts[0].hash}:{ballot.id}:{voter_id}"
             yield Notice(key, Role.PROCESS, "", ballot.owner, "vote_may_be_lost", at, voter_id, facts)
+
+
+def _describe_decision(last_act: LostAct) -> str:
+    details = filter(None, (last_act.number, shorten(last_act.recipients, MAX_RECIPIENTS_CHARS, placeholder="…")))
+    return f"{last_act.title} ({'; '.join(details)})"
 
 
 def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
