@@ -9,11 +9,11 @@ from click.core import ParameterSource
 from sqlalchemy.exc import OperationalError
 
 from suyton.adapters.monitoring.logs import configure_logging
+from suyton.adapters.monitoring.loss_report import format_open_ballots
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli.base import command, exit_on_errors, var_option
-from suyton.cli.loss_report import format_open_ballots
+from suyton.cli.base import command, exit_on_errors, get_console_language, var_option
 from suyton.cli.production import load_and_store_rulebooks, locate_stores
 from suyton.cli.upgrade_preview import describe_upgrade
 from suyton.demo.province import choose_demo_overlay, find_demo_province_id
@@ -40,7 +40,7 @@ def migrate(environ: Mapping[str, str], is_restored: bool, dry_run: bool, home: 
         database.migrate()
         if is_restored:
             database.audit_order.skip_positions_after_restore()
-            for line in format_open_ballots(database.lost_acts.list_open_ballots()):
+            for line in format_open_ballots(get_console_language(), database.lost_acts.list_open_ballots()):
                 click.echo(line)
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)

@@ -19,14 +19,21 @@ from api.services.temporal.full_repair import (
 )
 from api.services.temporal.repairs import GAPS_NEEDING_DECISION, CaseGap, Gap, WorkflowRepairer
 from suyton.adapters.monitoring.logs import configure_logging
+from suyton.adapters.monitoring.loss_report import format_loss
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.consistency import SETTLING_TIME
 from suyton.adapters.temporal.connection import connect_from_settings
 from suyton.adapters.temporal.worker_status import list_key_ids, list_worker_statuses
-from suyton.cli.base import CommandGroup, exit_on_errors, format_console_message, reason_option, var_option
+from suyton.cli.base import (
+    CommandGroup,
+    exit_on_errors,
+    format_console_message,
+    get_console_language,
+    reason_option,
+    var_option,
+)
 from suyton.cli.invariants import accept_violation, repair_data
-from suyton.cli.loss_report import format_loss
 from suyton.cli.production import load_and_store_rulebooks, run_on_database
 from suyton.cli.service_settings import read_running_service_settings
 from suyton.process import CannotStart
@@ -182,7 +189,7 @@ def format_repair_report(report: RepairReport, *, dry_run: bool) -> Iterator[str
     yield from (format_console_message(keyless, ballot=one) for one in report.keyless_ballots)
     yield from (f"✗ {describe_gap(one)}" for one in report.remaining)
     yield from (f"✓ {describe_gap(one)} This is now repaired." for one in repaired if one.gap not in LOSSES)
-    yield from format_loss(report.loss, report.keyless_ballots) if report.loss else ()
+    yield from format_loss(get_console_language(), report.loss, report.keyless_ballots) if report.loss else ()
 
 
 def describe_gap(found: CaseGap) -> str:

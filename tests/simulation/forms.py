@@ -466,7 +466,7 @@ def _present(form: Form) -> list[str]:
     """Name those who were invited. Mostly the secretary knows who has left the council since."""
     seats = [seat.account_id for seat in form.state.seats]
     if form.chance(0.8):
-        seats = [one for one in seats if form.view.actors[one].holds(Role.COUNCIL_MEMBER, COUNCIL, form.now)]
+        seats = [one for one in seats if form.view.has_role(one, Role.COUNCIL_MEMBER, form.now)]
     absent = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
     came = [one.account_id for one in form.state.stand_ins if one.member_id in absent]
     return [one for one in seats if one not in absent] + came

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
 from workflows.base.ids import is_workflow_case_chain
 
@@ -63,6 +63,10 @@ class View:
             accounts = self.database.accounts
             everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
             self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}
+
+    def has_role(self, account_id: str, role: Role, at: datetime) -> bool:
+        """Return whether the account has the role anywhere. A closed account has none."""
+        return account_id in self.actors and bool(self.actors[account_id].scopes(role, at))
 
     def reload_states(self) -> None:
         """Read the cases that changed since the last refresh, and leave their entries to the next."""

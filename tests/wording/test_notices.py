@@ -27,7 +27,7 @@ from suyton.adapters.persistence.decisions.stalled_drafts import (
     make_clerk_print_request_notice,
     make_signer_unable_notice,
 )
-from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct, OpenBallot, build_loss_notices
+from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct, UncountedBallot, build_loss_notices
 from suyton.adapters.persistence.maintenance.scheduled_jobs import SERVICE_SUBJECT, Job
 from suyton.adapters.persistence.records.record_conflicts import make_conflict_notice
 from suyton.domain.authority import SYSTEM_ACTOR, Appointment, PaperAssignment, Role
@@ -320,7 +320,7 @@ def service_notices():
     for code in (*(f"{job}_failed" for job in Job), "backup_old", "acts_lost", *of_audit_log):
         yield Notice("k", Role.ADMINISTRATOR, "bac-kan", SERVICE_SUBJECT, code, NOW)
     lost = LostAct("hash", CASE.chain, "Sở Y tế: Bằng khen", "lan:1", some_entry().tag, NOW, "lan")
-    ballot = OpenBallot("b-1", "round:2026.vhxh", "Khối Văn hóa", {"mai": "Mai"})
+    ballot = UncountedBallot("b-1", "round:2026.vhxh", "Khối Văn hóa", {"mai": "Mai"})
     yield from build_loss_notices(Loss((lost,), {}, NOW, (ballot,)), set(), NOW)
 
 

@@ -10,7 +10,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.records.record_links import split_for_queries
 from suyton.adapters.persistence.transactions import Page
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.domain.record.award_names import find_award_id, index_awards_by_name, resolve_award_ids_by_index
@@ -18,6 +17,7 @@ from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.honoured import YearsHonoured, group_awards_by_year, move_honours_to_successors
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.ports import Rulebooks
 
 

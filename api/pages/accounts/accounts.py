@@ -48,7 +48,6 @@ from api.web.templating import build_case_url
 from suyton.adapters.persistence.accounts.credentials import Link
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import start_of_day
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
@@ -71,6 +70,7 @@ from suyton.domain.person import (
     parse_role_and_scope,
 )
 from suyton.domain.request import get_request_name
+from suyton.domain.text.alphabet import vietnamese_sort_key
 
 router = APIRouter(prefix="/people", route_class=SnapshotRoute)
 

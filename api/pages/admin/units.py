@@ -19,12 +19,12 @@ from api.services.visibility import may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.assignment import Assign, PaperDecision, RevokeAssignment
 from suyton.domain.decision.decision import SIGNER_TASKS
 from suyton.domain.rules.terms import UnitKind
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.changes import (
     PROCEDURE,
     UnitStage,

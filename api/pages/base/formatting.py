@@ -18,7 +18,6 @@ from api.services.queries.summary_text import format_results, format_unmet_condi
 from api.web.container import Container
 from suyton.adapters.persistence.decisions.queries import DecisionLine
 from suyton.adapters.rules.describing import describe_allowance
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
     ABOVE_CHECK_FACT,
     CORRECTED_SCORES_FACT,
@@ -46,6 +45,7 @@ from suyton.domain.rules.own import BASE_WAGE_RULE, BLOC_SCALE_PREFIX, OwnAward
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.text.written_points import format_stored_scores
 from suyton.domain.undo_links import LinkedAct, UndoLinks
 from suyton.domain.yearly_table import TableLine, YearlyTable

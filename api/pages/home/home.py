@@ -41,7 +41,6 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 )
 from suyton.adapters.persistence.queries.todos import Todo, TodoCategory
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, build_bloc_year_scope, extract_bloc_id
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decision, DecisionKind
@@ -55,6 +54,7 @@ from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import Bloc
 
 router = APIRouter(route_class=SnapshotRoute)

@@ -6,10 +6,10 @@ from functools import cached_property
 
 from suyton.adapters.persistence.accounts.accounts import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.person import Office, list_assignable_offices
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
 
 

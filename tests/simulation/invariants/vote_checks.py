@@ -63,9 +63,7 @@ class VoteChecks:
             ]
         else:
             is_first = "voter" not in entry.facts and self._view.states[ballot.owner].vote_by != "item_by_item"
-            former = [
-                one for one in roll if is_first and not self._view.actors[one].scopes(ballot.voter_role, entry.at)
-            ]
+            former = [one for one in roll if is_first and not self._view.has_role(one, ballot.voter_role, entry.at)]
         if former:
             yield Finding(Invariant.ONE_VOICE, "a former member has a vote", f"{entry.chain} has {former}")
 
@@ -87,7 +85,7 @@ class VoteChecks:
         if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):
             awaited |= {one.account_id for one in owner.absent} - {one.account_id for one in owner.opinions}
         if is_sitting:
-            awaited = {one for one in awaited if self._view.actors[one].scopes(ballot.voter_role, entry.at)}
+            awaited = {one for one in awaited if self._view.has_role(one, ballot.voter_role, entry.at)}
         if awaited:
             detail = f"{entry.chain} is open until {ballot.closes_at:%F %R}, and awaits {sorted(awaited)}"
             yield Finding(Invariant.ONE_VOICE, "a box closes before its deadline while a voter is awaited", detail)

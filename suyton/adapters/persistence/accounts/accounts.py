@@ -34,7 +34,6 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
 from suyton.domain.calendar import start_of_day
@@ -43,6 +42,7 @@ from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.namesakes import group_namesakes, tell_namesakes_apart
 from suyton.domain.procedure import Act, Step
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import (
     UNIT_LEVEL_ROLES,
     BlocYear,

@@ -35,7 +35,6 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, require_found
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Appointment, extract_bloc_id
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
@@ -59,6 +58,7 @@ from suyton.domain.person import (
     list_assignable_offices,
 )
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import Province
 
 

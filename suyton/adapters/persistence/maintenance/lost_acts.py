@@ -85,7 +85,7 @@ class LostAct:
 
 
 @dataclass(frozen=True)
-class OpenBallot:
+class UncountedBallot:
     """A ballot that may have lost votes. Only the database knew them."""
 
     id: str
@@ -103,7 +103,7 @@ class Loss:
     """The authors' names by account."""
     complete_until: datetime
     """The time of the last audit entry that is older than every lost act."""
-    ballots: tuple[OpenBallot, ...]
+    ballots: tuple[UncountedBallot, ...]
     is_accepted: bool = False
 
     @property
@@ -144,7 +144,7 @@ class LostActs(Queries):
         if affected := {*self._list_values(select(LostActRow.chain).where(_IS_UNACCEPTED))}.intersection(chains):
             raise build_acts_lost_error(min(affected))
 
-    def list_open_ballots(self) -> tuple[OpenBallot, ...]:
+    def list_open_ballots(self) -> tuple[UncountedBallot, ...]:
         with self._transactions.open_read_session() as session:
             return _list_open_ballots(session)
 
@@ -223,10 +223,10 @@ def _find_complete_until(session: Session, first_lost_at: datetime) -> datetime:
     return session.scalar(select(func.max(EntryRow.at)).where(EntryRow.at < first_lost_at)) or first_lost_at
 
 
-def _list_open_ballots(session: Session) -> tuple[OpenBallot, ...]:
+def _list_open_ballots(session: Session) -> tuple[UncountedBallot, ...]:
     ballots = session.scalars(select(BallotRow).filter_by(stage=BallotStage.OPEN).order_by(BallotRow.id))
     return tuple(
-        OpenBallot(
+        UncountedBallot(
             row.id,
             row.owner,
             row.state.title or row.id,

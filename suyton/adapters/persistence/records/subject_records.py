@@ -59,7 +59,6 @@ from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow, TickRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.documents import DocumentReference
@@ -80,6 +79,7 @@ from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.record import Fact, Finding, SubjectRecord
 from suyton.domain.round.bloc_round import leads_bloc
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.alphabet import vietnamese_sort_key
 
 _TAGS = {row.act: row.tag for row in fact_keeping.PROCEDURE.transitions}
 _CLOSED_TAG = next(row.tag for row in fact_keeping.YEAR_PROCEDURE.transitions if row.act is YearAct.CLOSE)

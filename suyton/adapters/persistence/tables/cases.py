@@ -18,7 +18,6 @@ from suyton.adapters.persistence.tables.base import (
     deferred_json_column,
     partial_index_where,
 )
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import PaperStage
@@ -33,6 +32,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.state import Sitting
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.version import VERSION
 
 

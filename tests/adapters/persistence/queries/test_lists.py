@@ -14,9 +14,9 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     StageCount,
 )
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.text.alphabet import vietnamese_sort_key
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_act, build_officer
