@@ -57,7 +57,7 @@ OFFICE_ROLES = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED})
 
 
-NUMBERED = "clerk:decision:numbered"
+SIGNED, NUMBERED = "signer:decision:signed", "clerk:decision:numbered"
 RENUMBERED = "clerk:decision:renumbered"
 """The audit tag of the act that makes the database assign another number."""
 ENTRY_CORRECTED = "clerk:decision:entry_corrected"
@@ -100,7 +100,7 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         ),
         define_transition(
             Act.SIGN, at={Stage.IN_SIGNING}, to=Stage.SIGNED, by=_SIGNER_ROLES,
-            tag="signer:decision:signed", departure=USUAL,
+            tag=SIGNED, departure=USUAL,
         ),
         define_transition(
             Act.HAND_IN, at={Stage.IN_SIGNING}, to=Stage.SIGNED, by=OFFICE_ROLES,

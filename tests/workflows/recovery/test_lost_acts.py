@@ -15,10 +15,12 @@ from api.services.temporal.full_repair import RepairReport, repair_all
 from api.services.temporal.losses import HAS_NUMBER, LossWatch
 from api.services.temporal.reconciler import Reconciler
 from api.services.temporal.sender import ActSender, SentAct
+from suyton.adapters.persistence.maintenance.lost_acts import ConfirmedActs
 from suyton.cli.repair import format_repair_report
+from suyton.domain.audit import Receipt
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.decision import DecisionKind
-from suyton.domain.decision.requests import Number, ReleaseNumber, Renumber
+from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, DecisionKind
+from suyton.domain.decision.requests import Number, ReleaseNumber, Renumber, SendBack
 from suyton.domain.errors import NumberTaken, StaleRevision, StepMissing
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
@@ -225,6 +227,40 @@ async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_re
     assert read_numbers(office, decision)[0] == ("01" if is_released else "90")
 
 
+async def test_a_decision_gets_no_number_while_its_signers_lost_sending_back_is_not_repeated(office, repairs):
+    [decision] = await create_signed_decisions(office, 1)
+    async with lost_in_failover(office):
+        await office.send_update(f"decision:{decision}", SendBack(office.signer, "Sai tên"))
+    await repair_all(office.database, repairs, trust_database=True)
+    with pytest.raises(StepMissing) as refusal:
+        await office.assign_number(decision)
+    assert refusal.value.facts["act"] == "send_back"
+
+
+async def test_the_series_goes_on_above_the_lost_numbers_also_after_they_are_given_back(office, repairs):
+    first, second = await create_signed_decisions(office, 2)
+    async with lost_in_failover(office):
+        await office.send_update(f"decision:{first}", Number(office.clerk, 500, 70))
+    await repair_all(office.database, repairs, trust_database=True)
+    for one in (second, first):
+        await office.assign_number(one)
+    assert [read_numbers(office, one) for one in (first, second)] == [("500", [70]), ("501", [71])]
+    last = office.get_decision(first)
+    series = [last.symbol, GOLDEN_BOOK_SERIES]
+    following = office.database.province_settings.peek_next_numbers(last.province_id, last.dated_on.year, series)
+    assert [*following.values()] == [502, 72]
+
+
+async def test_nobody_is_told_to_recall_a_decision_whose_issue_is_stored(office, repairs):
+    [decision] = await create_signed_decisions(office, 1)
+    await office.assign_number(decision)
+    await office.seal_and_issue(decision)
+    issued = office.get_decision(decision)
+    later = Receipt(issued.chain, issued.revision + 1, "k", "clerk:decision:published", issued.stage_since, "", "hash")
+    [lost] = office.database.lost_acts.find_new(ConfirmedActs(issued.chain, "", (later,), {}, issued))
+    assert lost.number == ""
+
+
 async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_must_act_again(office, repairs):
     _, withdrawn = await office.create_nominations_at(2, "in_ballot")
     author, voter = office.officer(office.get_nomination(withdrawn).unit_id), office.officers[-1]
@@ -274,7 +310,9 @@ async def test_a_ballot_whose_count_is_lost_is_not_also_listed_as_open(office, r
         format_repair_report(replace(report, loss=office.database.lost_acts.describe_loss()), dry_run=False)
     )
     assert ("`--by-register` voids the ballot" in printed, "is open" in printed) == (True, False)
-    assert len((await repair_all(office.database, repairs, trust_database=True)).void_ballots) == 1
+    repaired = await repair_all(office.database, repairs, trust_database=True)
+    assert (*repaired.void_ballots, *repaired.keyless_ballots) == report.keyless_ballots
+    await wait_until(lambda: office.round.stage != "balloting")
 
 
 async def test_events_after_a_loss_never_reuse_the_position_of_a_lost_one(office, repairs):

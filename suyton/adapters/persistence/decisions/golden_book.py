@@ -37,13 +37,13 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
     if new is None:
         return step
     last = _lock_number_series(session, new)
+    reserved = take_reserved_golden_numbers(session, decision, new.year) if old is None else []
     if old is None:
-        reserved = take_reserved_golden_numbers(session, decision, new.year)
         numbers = reserved or _choose_golden_numbers(session, new, decision, last)
     else:
         numbers = _choose_numbers_in_other_year(session, new, decision, last)
-    # Papers are often entered after later ones, so an entry never moves the series back.
-    _set_last_number(session, new, max(last, numbers[-1]) if decision.is_on_paper else numbers[-1])
+    # Papers are often entered after later ones, and so are lost decisions, so neither moves the series back.
+    _set_last_number(session, new, max(last, numbers[-1]) if decision.is_on_paper or reserved else numbers[-1])
     given = dict(zip((one.nomination_id for one in decision.standing), numbers, strict=True))
     rows = [
         {**asdict(new), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}

@@ -6,16 +6,25 @@ recipients, and only a decision with the same ones gets the numbers back. Of sev
 
 from hashlib import sha256
 
-from sqlalchemy import func, select
+from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow, match_chains_and_tags
-from suyton.adapters.persistence.tables.cases import NumberGivenRow
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, Decision
 from suyton.domain.decision.issue import get_decision_date
-from suyton.domain.decision.procedure import NUMBER_RELEASED, NUMBERED, RENUMBERED, DecisionAct
+from suyton.domain.decision.procedure import (
+    NUMBER_RELEASED,
+    NUMBERED,
+    RENUMBERED,
+    SENT_BACK,
+    SIGNED,
+    SIGNED_FILE_HANDED_IN,
+    DecisionAct,
+    DecisionStage,
+)
 from suyton.domain.errors import StepMissing, build_acts_lost_error
 
 _NUMBER_CHANGES = {RENUMBERED: DecisionAct.RENUMBER, NUMBER_RELEASED: DecisionAct.RELEASE_NUMBER}
@@ -27,25 +36,41 @@ def check_numbering_allowed(session: Session, decision: Decision) -> None:
         raise build_acts_lost_error(decision.chain)
 
 
-def check_no_number_change_lost(session: Session, decision: Decision) -> None:
-    """Raise StepMissing if the decision's number was corrected or freed in a lost act, and may be on another PDF."""
-    of_number = match_chains_and_tags([decision.chain], [NUMBERED, *_NUMBER_CHANGES])
-    numbered_at = select(func.max(EntryRow.at)).where(of_number).scalar_subquery()
+def check_lost_steps_repeated(session: Session, before: DecisionStage | None, decision: Decision) -> None:
+    """Raise StepMissing if the decision would get its number or its seal, although a lost act had stopped that."""
+    match before, decision.stage:
+        case DecisionStage.SIGNED, DecisionStage.NUMBERED:
+            role, acts, outdated_by = (
+                decision.signer_role,
+                {SENT_BACK: DecisionAct.SEND_BACK},
+                [SIGNED, SIGNED_FILE_HANDED_IN],
+            )
+        case DecisionStage.NUMBERED, DecisionStage.ISSUED:
+            role, acts, outdated_by = Role.RECORDS_CLERK, _NUMBER_CHANGES, [NUMBERED, *_NUMBER_CHANGES]
+        case _:
+            return
+    since = select(func.max(EntryRow.at)).where(match_chains_and_tags([decision.chain], outdated_by)).scalar_subquery()
     lost = select(LostActRow.tag).filter_by(chain=decision.chain).order_by(LostActRow.at)
-    if tag := session.scalar(lost.where(LostActRow.tag.in_(_NUMBER_CHANGES), LostActRow.at > numbered_at)):
-        raise StepMissing(act=_NUMBER_CHANGES[tag], role=Role.RECORDS_CLERK)
+    if tag := session.scalar(lost.where(LostActRow.tag.in_(acts), LostActRow.at > since)):
+        raise StepMissing(act=acts[tag], role=role)
 
 
 def reserve_numbers(session: Session, lost: Decision) -> None:
-    """Reserve a lost decision's number and its golden-book numbers, where they are free."""
+    """Reserve a lost decision's number and its golden-book numbers where they are free, and go on above them."""
     holder, year = _name_holder(lost), get_decision_date(lost).year
     numbers = [(lost.symbol, _parse_number(lost), "")]
     numbers += [
         (GOLDEN_BOOK_SERIES, one.golden_number, one.nomination_id) for one in lost.standing if one.golden_number
     ]
     for symbol, number, nomination_id in numbers:
-        row = {"province_id": lost.province_id, "year": year, "symbol": symbol, "number": number}
-        insert_if_absent(session, NumberGivenRow, **row, decision_id=f"{holder}{year}/{number}:{nomination_id}")
+        series = {"province_id": lost.province_id, "year": year, "symbol": symbol}
+        insert_if_absent(session, DecisionNumberRow, **series, last=0)
+        session.execute(
+            update(DecisionNumberRow).filter_by(**series).where(DecisionNumberRow.last < number).values(last=number)
+        )
+        insert_if_absent(
+            session, NumberGivenRow, **series, number=number, decision_id=f"{holder}{year}/{number}:{nomination_id}"
+        )
 
 
 def is_number_taken(session: Session, decision: Decision) -> bool:
@@ -65,12 +90,12 @@ def find_reserved_number(session: Session, decision: Decision, year: int) -> int
 
 
 def take_reserved_number(session: Session, decision: Decision, year: int, requested: int) -> int:
-    """End the decision's reservation and return its number, unless the clerk has requested another."""
+    """End the decision's reservation and return its number; return 0 if the clerk has requested another."""
     for one in _list_reservations(session, decision, year, decision.symbol):
         if requested in {0, one.number}:
             _end_reservations(session, [one])
             return one.number
-    return requested
+    return 0
 
 
 def take_reserved_golden_numbers(session: Session, decision: Decision, year: int) -> list[int]:

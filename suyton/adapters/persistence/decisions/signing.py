@@ -138,8 +138,9 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested and settings_row and settings_row.settings.is_register_shared:
         raise errors.NumberMissing()
-    number = allocate_number(session, series, decision.id, take_reserved_number(session, decision, year, requested))
-    if decision.is_on_paper:
+    reserved = take_reserved_number(session, decision, year, requested)
+    number = allocate_number(session, series, decision.id, reserved or requested)
+    if decision.is_on_paper or reserved:
         _continue_series_from_highest(session, series, previous_last)
     facts["number"] = format_decision_number(number, series.symbol)
     if requested > previous_last + 1:
@@ -156,9 +157,10 @@ def _correct_decision_number(session: Session, step: Step[Decision]) -> Step[Dec
     series = NumberSeries(decision.province_id, decision.dated_on.year, decision.symbol)
     check_numbering_allowed(session, decision)
     session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
-    requested = take_reserved_number(session, decision, series.year, int(decision.number.partition("/")[0]))
+    requested = int(decision.number.partition("/")[0])
+    reserved = take_reserved_number(session, decision, series.year, requested)
     allocate_number(session, series, decision.id, requested)
-    if decision.is_on_paper:
+    if decision.is_on_paper or reserved:
         _continue_series_from_highest(session, series)
     return Step(decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number}))
 

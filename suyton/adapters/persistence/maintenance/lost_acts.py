@@ -19,11 +19,13 @@ from suyton.adapters.persistence.history.order import skip_published_positions
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import AccountRow
+from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import build_acts_lost_error
 from suyton.ports import Notice
 
@@ -207,11 +209,17 @@ def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]
         for one in confirmed.receipts
         if one.hash not in hashes
     ]
-    if lost and decision:
-        lost[-1] = replace(lost[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
-    if lost and decision and decision.stage.has_number:
+    if not (lost and decision) or _is_issue_stored(session, decision):
+        return tuple(lost)
+    lost[-1] = replace(lost[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
+    if decision.stage.has_number:
         lost[-1] = replace(lost[-1], number=decision.number, is_number_taken=is_number_taken(session, decision))
     return tuple(lost)
+
+
+def _is_issue_stored(session: Session, decision: Decision) -> bool:
+    issued = select(DecisionRow.id).filter_by(id=decision.id, stage=DecisionStage.ISSUED, number=decision.number)
+    return session.scalar(issued) is not None
 
 
 def _format_recipient(recipient: Recipient) -> str:
