@@ -11,11 +11,13 @@ import pytest
 from sqlalchemy.orm import Session
 
 from api.services.background.service_health import HealthProblem, ServiceHealth
+from api.services.temporal.losses import LossDetector
 from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from suyton.__main__ import run
 from suyton.adapters.payloads.keys import append_new_key_to_file, create_key_file
 from suyton.adapters.persistence.cases.messages import store_messages
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.domain.signals import Message, NominationWithdrawn
 from tests.adapters.persistence import samples
@@ -64,6 +66,7 @@ def workflow_gaps(monkeypatch):
     monkeypatch.setattr(f"{health}.ServiceHealth.check_temporal", AsyncMock(return_value=()))
     monkeypatch.setattr(f"{repairer}.list_out_of_sync_cases", AsyncMock(return_value=(gaps := [])))
     monkeypatch.setattr("suyton.cli.doctor_checks.list_missing_schedules", AsyncMock(return_value=[]))
+    monkeypatch.setattr(LossDetector, "describe_without_recording", AsyncMock(return_value=None))
     return gaps
 
 
@@ -158,7 +161,7 @@ def test_warnings_alone_exit_with_0_and_the_api_adds_only_its_own(home, doctor, 
     ("gap", "status", "advice"),
     [
         (Gap.GONE, 1, "rebuilds them from the database by itself"),
-        (Gap.AHEAD, 1, "`suyton restore"),
+        (Gap.AHEAD, 1, "`suyton repair` lists what is lost"),
         (Gap.SILENT, 2, "workers' log"),
     ],
 )
@@ -167,6 +170,16 @@ def test_each_kind_of_workflow_gap_has_its_own_next_step(doctor, production, wor
     found, printed = doctor(**production)
     assert (found, advice in find_line(printed, f"{'✗' if status == 1 else '?'} Workflows")) == (status, True)
     assert "    And 2 more." in printed
+
+
+def test_a_loss_of_acts_is_reported_in_place_of_the_gaps_that_it_explains(doctor, production, workflow_gaps):
+    now = datetime.now(UTC)
+    lost = LostAct("hash", "round:2026.vhxh", "", "lan:1", "leader:round:opened", now, "lan")
+    LossDetector.describe_without_recording.return_value = Loss((lost,), {}, now, ())
+    workflow_gaps.append(CaseGap(lost.chain, Gap.AHEAD, 1))
+    status, printed = doctor(**production)
+    assert (status, "no decision gets a number" in find_line(printed, "✗ Workflows")) == (1, True)
+    assert "    round:2026.vhxh" in printed
 
 
 def test_a_missing_schedule_is_named(doctor, production, workflow_gaps, monkeypatch):
