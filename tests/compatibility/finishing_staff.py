@@ -34,8 +34,23 @@ def issue_or_send_back(staff, login, task):
         staff.perform_act(decision["signer_id"], f"{path}/sending-back", reason)
 
 
-HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
-HANDLERS |= {"place_on_fresh_ballot": open_fresh_ballot, "issue": issue_or_send_back}
+def close_hold_or_refuse(staff, login, task):
+    """Close a case's holds. If its unit has lost the lead of its bloc, do as the refusal advises."""
+    try:
+        DEMO_HANDLERS["close_hold"](staff, login, task)
+    except Refused as refusal:
+        if refusal.code != "not_leading":
+            raise
+        reason = {"reason": "Đơn vị không dẫn đầu khối.", "ground": "standards"}
+        staff.perform_act(login, f"{build_task_case_path(task)}/refusal", reason)
+
+
+DEMO_HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
+HANDLERS = DEMO_HANDLERS | {
+    "place_on_fresh_ballot": open_fresh_ballot,
+    "issue": issue_or_send_back,
+    "close_hold": close_hold_or_refuse,
+}
 STALL_SECONDS = 120
 """Give up after this long without a recorded act."""
 PAUSE_SECONDS = 0.3
