@@ -20,10 +20,11 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
 from api.web.routing import SnapshotRoute
-from suyton.adapters.features.reports.store import Figures, Honoured, OpenCases, Pace
+from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, OpenCases, Pace
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.yearly_table import get_reporting_period
 
 router = APIRouter(route_class=SnapshotRoute)
 
@@ -31,6 +32,7 @@ OWN_COLOURS = {"provincial_certificate_of_merit": "won", "provincial_emulation_f
 """A certificate of merit is gold and a flag is red, in every year."""
 OTHER_COLOURS = ("green", "blue", "pale")
 """The colours of the other awards, by frequency. If there are more awards, the rest share the last."""
+YEARS_ON_AXIS = 8
 
 
 @dataclass(frozen=True)
@@ -60,19 +62,26 @@ def show_statistics(ctx: SignedIn) -> Response:
         year=filters.year,
         figures=figures,
         total=sum(one.cases for one in figures.honoured),
+        prize_total=ctx.container.case_queries.sum_prizes(replace(filters, stages=HONOURED_STAGES, is_credited=True)),
+        years=_list_years_on_axis(ctx, figures),
         shades=shades,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
         honoured=_build_honour_bars(ctx, filters, figures.honoured, shades),
         waiting=_build_waiting_time_bars(ctx, figures.open),
         pace=_build_processing_time_chart(ctx, figures.pace),
         sorts=_count_honours_by_kind(figures.honoured),
-        models=count_exemplars(
-            ctx.container, ctx.province_id, parse_year(ctx.query_params.get("year", "")) or ctx.year, ctx.on
-        ),
+        models=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.on),
         imported=_count_imported_awards(ctx, filters.year),
-        reports=find_sole_readable_province(ctx) is not None,
-        behind=partial(_build_nomination_index_url, ctx, stage="honoured", year=filters.year),
+        province=find_sole_readable_province(ctx),
+        period=get_reporting_period,
+        listed=partial(_build_nomination_index_url, ctx),
     )
+
+
+def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
+    """List every year from the first award to the year under review, also those without awards."""
+    last = max((*figures.years, min(ctx.year, (ctx.on or ctx.today).year)))
+    return range(min(figures.years, default=last), last + 1)[-YEARS_ON_AXIS:]
 
 
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
@@ -215,17 +224,16 @@ def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTime
     return ProcessingTimeChart(_round_days(total_days), ctx.get_label("stations", longest), pace.cases, tuple(bars))
 
 
-HonoursByKind = Mapping[tuple[str, str], Counter[str]]
-
-
-def _count_honours_by_kind(honoured: Iterable[Honoured]) -> HonoursByKind:
-    kinds = [("subject_kind", one.value) for one in SubjectKind]
-    kinds += [("kind", one.value) for one in CommendationKind]
-    found: dict[tuple[str, str], Counter[str]] = {key: Counter() for key in kinds}
+def _count_honours_by_kind(honoured: Iterable[Honoured]) -> Mapping[str, Mapping[str, Counter[str]]]:
+    """Count the awards of each type twice: by the kind of recipient, and by the kind of commendation."""
+    found: dict[str, dict[str, Counter[str]]] = {
+        "subject_kind": {one.value: Counter() for one in SubjectKind},
+        "kind": {one.value: Counter() for one in CommendationKind},
+    }
     for one in honoured:
-        for key in (("subject_kind", one.subject_kind.value), ("kind", one.kind.value)):
-            found[key][one.award_id] += one.cases
-    return {key: row for key, row in found.items() if row}
+        found["subject_kind"][one.subject_kind][one.award_id] += one.cases
+        found["kind"][one.kind][one.award_id] += one.cases
+    return found
 
 
 EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "cases")

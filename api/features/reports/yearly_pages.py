@@ -49,6 +49,10 @@ class FilledTable:
     def file_name(self) -> str:
         return f"bieu-{self.table.code}-{self.year}"
 
+    @property
+    def is_empty(self) -> bool:
+        return not any(any(self.count_row_per_column(row)) for row in self.table.rows)
+
     def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
         return self.table.count_row_by_column(self.there, row)
 
@@ -102,6 +106,7 @@ def show_yearly_table(code: str, ctx: SignedIn) -> Response:
         "features/reports/yearly_table.html",
         filled=_compute_yearly_table(ctx, code),
         tables=load_yearly_report_layouts().values(),
-        years=range(last, last - SELECTABLE_YEARS, -1),
+        years=range(last - SELECTABLE_YEARS + 1, last + 1),
+        running_year=ctx.today.year + (ctx.today.month == DECEMBER),
         period=get_reporting_period,
     )

@@ -42,10 +42,15 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     filters, order = ctx.parse_nomination_filter(params), parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
     awards = queries.count_cases_by_facet(filters, Facet.AWARD)
+    cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
+    ids = tuple(one.id for one in cases.items)
+    shows_prizes = bool(ids and filters.year) and filters.stages == STAGES_BY_STATION["honoured"]
     return ctx.render_page(
         "nomination/list.html",
+        prizes=queries.map_prizes(replace(filters, ids=ids)) if shows_prizes else {},
+        prize_total=queries.sum_prizes(filters) if shows_prizes else 0,
         may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
-        cases=_load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE),
+        cases=cases,
         total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
         years=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
         asked=list(_list_active_filters(ctx, params)),

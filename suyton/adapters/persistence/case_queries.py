@@ -9,6 +9,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.features.reports.store import Statistics
 from suyton.adapters.persistence.cases.score_keeping import read_current_score_sheets
+from suyton.adapters.persistence.decisions.prizes import PrizeQueries
 from suyton.adapters.persistence.decisions.queries import DecisionQueries
 from suyton.adapters.persistence.decisions.signing_modes import read_past_signing_options
 from suyton.adapters.persistence.history.queries import AuditQueries
@@ -96,6 +97,7 @@ def _build_past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotV
 class CaseQueries(
     OrganisationQueries,
     DecisionQueries,
+    PrizeQueries,
     AuditQueries,
     CaseIndexQueries,
     Tasks,

@@ -1,8 +1,10 @@
 """Statistics match the database: honours by sort, open cases by age, days at each stage."""
 
+from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
+from suyton.domain.decision.issue import with_recipients
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
@@ -20,6 +22,18 @@ def test_honours_are_counted_by_sort_and_year(database):
     assert figures.years == {2023: 2, 2022: 1}
     of_u2 = NominationFilter(visible_to=Visibility(False, unit_ids=("u2",)))
     assert database.case_queries.compute_statistics(of_u2, NOW).years == {2023: 1}
+
+
+def test_prizes_are_summed_for_the_matching_recipients_of_readable_decisions(database):
+    cases = tuple(samples.store(database, NominationStage.AWAITING_DECISION, one, decision_id="d-1") for one in "abc")
+    step = samples.drafted(cases)
+    priced = (replace(one, prize_vnd=10**place) for place, one in enumerate(step.state.recipients))
+    database.cases.record_decision(replace(step, state=with_recipients(step.state, priced)))
+    queries, of_b = database.case_queries, NominationFilter(unit_id="b")
+    assert queries.map_prizes(of_b) == {cases[1].id: 10}
+    assert [queries.sum_prizes(one) for one in (NominationFilter(), of_b, NominationFilter(year=1999))] == [111, 10, 0]
+    as_unit = NominationFilter(visible_to=Visibility(False, unit_ids=("a", "b", "c")))
+    assert (queries.sum_prizes(as_unit), queries.map_prizes(as_unit)) == (0, {}), "a unit cannot read a draft"
 
 
 def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):

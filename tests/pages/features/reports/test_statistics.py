@@ -3,15 +3,19 @@
 import csv
 import re
 from dataclasses import replace
+from html import unescape
 from io import BytesIO, StringIO
 
 import pytest
 from openpyxl import load_workbook
+from sqlalchemy import update
 
 from suyton.adapters.features.reports.store import Pace
+from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.domain.decision.issue import with_recipients
 from suyton.domain.nomination.procedure import NominationStage
 from tests.pages.page_reading import open_page
-from tests.pages.signing_in import sign_in
+from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
 
@@ -27,6 +31,51 @@ async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
     for url, count in figures.items():
         listed = (await open_page(visitor, url.replace("&amp;", "&"))).text
         assert f"{count} đề nghị" in listed, url
+
+
+@pytest.fixture(scope="module")
+def with_prize(populated):
+    decision = populated.database.case_queries.get_decision("d-0")
+    priced = with_recipients(decision, [replace(one, prize_vnd=7_020_000) for one in decision.recipients])
+    with populated.database.engine.begin() as connection:
+        connection.execute(update(DecisionRow).filter_by(id="d-0").values(state=priced, total_vnd=priced.total_vnd))
+
+
+def read_totals(html):
+    """Map the name of each leading figure to its value and its list's URL."""
+    found = re.findall(r'<a class="card" href="([^"]+)"><span>(.*?)</span> <strong[^>]*>(.*?)</strong>', html)
+    return {name: (value, unescape(url)) for url, name, value in found}
+
+
+@pytest.mark.usefixtures("with_prize")
+@pytest.mark.parametrize(
+    ("login", "asked", "awards"),
+    [("so-noi-vu", "", 1), ("so-noi-vu", "&unit_id=so-y-te", 0), ("ban-dan-toc", "", 1), ("so-xay-dung", "", 0)],
+)
+async def test_four_figures_come_first_and_agree_with_their_lists(visitor, login, asked, awards):
+    await sign_in(visitor, login)
+    page = (await visitor.get(f"/statistics?year=2023{asked}")).text
+    totals = read_totals(page)
+    assert list(totals) == ["Lượt khen thưởng", "Tiền thưởng", "Hồ sơ đang xét", "Hồ sơ quá hạn"]
+    assert ("Toàn tỉnh" in page) == (login == "so-noi-vu" and not asked)
+    assert totals["Lượt khen thưởng"][0] == str(awards)
+    money, url = totals.pop("Tiền thưởng")
+    assert money.split() == ["7.020.000" if awards else "0", "đ"]
+    assert (await visitor.get(url)).text.count(f"{money}<") == 2 * awards, "the sum, and its only row"
+    for count, url in totals.values():
+        assert f" {count} đề nghị" in (await open_page(visitor, url)).words, url
+
+
+async def test_a_year_without_awards_stays_on_the_axis(visitor):
+    words = (await open_as(visitor, "so-noi-vu", "/statistics?year=2023")).words
+    axis = words.partition("Khen thưởng qua các năm ")[2]
+    assert re.match(r"\d \d{4} 0 \d{4} ", axis)
+
+
+async def test_recipients_and_commendations_have_their_own_headings_and_no_zeros_are_about_models(visitor):
+    words = (await open_as(visitor, "so-noi-vu", "/statistics?year=2023")).words
+    assert re.search("Theo đối tượng Tập thể .* Theo loại hình khen thưởng Công trạng", words)
+    assert 'class="gains"' not in (await visitor.get("/statistics?year=2023")).text
 
 
 async def test_the_honours_can_be_exported(visitor):

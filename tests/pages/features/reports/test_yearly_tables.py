@@ -76,6 +76,17 @@ async def test_the_table_can_be_exported_and_signed(visitor):
     assert paper.content.startswith(b"%PDF")
 
 
+async def test_a_table_names_its_period_where_it_is_linked_and_when_it_is_empty(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    period, url = "từ ngày 01/12/2019 đến ngày 30/11/2020", "/statistics/tables/0603?year=2020"
+    statistics, empty = await open_page(visitor, "/statistics?year=2020"), await open_page(visitor, url)
+    assert url in statistics.links
+    assert period in statistics.words
+    assert f"không có số liệu {period}" in empty.words
+    assert not re.search(r"060\d 20\d\d", empty.words), "the tables' numbers stand apart from the years"
+    assert "không có số liệu" not in (await open_page(visitor, PROVINCE)).words
+
+
 async def test_a_unit_has_no_table_of_the_province(visitor):
     await sign_in(visitor, "ban-dan-toc")
     assert (await visitor.get(PROVINCE)).status_code == 404

@@ -1,0 +1,59 @@
+"""The prize money of awards, read from the recipients of their decisions."""
+
+from collections.abc import Mapping
+
+from sqlalchemy import JSON, ColumnElement, Select, column, func, select, tuple_, type_coerce
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.queries.nomination_queries import (
+    EVERYTHING,
+    NominationFilter,
+    build_nomination_conditions,
+    build_visibility_conditions,
+    choose_current_or_past_table,
+)
+from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.adapters.persistence.transactions import Queries
+
+
+class PrizeQueries(Queries):
+    def map_prizes(self, filters: NominationFilter) -> Mapping[str, int]:
+        """Map the ids of the matching nominations to their prizes in VND, if the reader may read their decisions."""
+        with self._transactions.open_read_session() as session:
+            return dict(session.execute(_select_prizes(session, filters, _build_readable_conditions(filters))).all())
+
+    def sum_prizes(self, filters: NominationFilter) -> int:
+        """Sum what `map_prizes` returns, without reading the names of a decision whose recipients all match."""
+        row = choose_current_or_past_table(filters)
+        counted = select(row.decision_id, func.count()).where(*build_nomination_conditions(filters, row))
+        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(counted.group_by(row.decision_id))
+        whole = select(func.sum(DecisionRow.total_vnd)).where(is_whole, *_build_readable_conditions(filters))
+        with self._transactions.open_read_session() as session:
+            others = _select_prizes(session, filters, [~is_whole, *_build_readable_conditions(filters)]).subquery()
+            return sum(int(session.scalar(one) or 0) for one in (whole, select(func.sum(others.c.vnd))))
+
+
+def _build_readable_conditions(filters: NominationFilter) -> list[ColumnElement[bool]]:
+    return build_visibility_conditions(filters.visible_to or EVERYTHING, DecisionRow)
+
+
+def _select_prizes(
+    session: Session, filters: NominationFilter, decisions: list[ColumnElement[bool]]
+) -> Select[str, int]:
+    row = choose_current_or_past_table(filters)
+    matching = select(row.decision_id, row.id).where(*build_nomination_conditions(filters, row))
+    # Materialised, so that the database unpacks only these decisions.
+    lists = (
+        select(DecisionRow.id, type_coerce(DecisionRow.state, JSON)["recipients"].label("recipients"))
+        .where(DecisionRow.id.in_(matching.with_only_columns(row.decision_id)), *decisions)
+        .cte()
+        .prefix_with("MATERIALIZED")
+    )
+    unpack = func.jsonb_array_elements if session.get_bind().dialect.name == "postgresql" else func.json_each
+    recipient = unpack(lists.c.recipients).table_valued(column("value", JSON), joins_implicitly=True).c.value
+    nomination_id = recipient["nomination_id"].as_string()
+    return (
+        select(nomination_id, recipient["prize_vnd"].as_integer().label("vnd"))
+        .select_from(lists)
+        .where(tuple_(lists.c.id, nomination_id).in_(matching))
+    )
