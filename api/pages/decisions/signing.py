@@ -80,6 +80,8 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
     batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
     pending = _list_decisions_to_sign(ctx, batch_act)
     current = next((one for one in pending if one.decision.id == decision_id), next(iter(pending), None))
+    if current and ctx.follows_demo_tour and ctx.demo_tour and ctx.demo_tour.includes(current.decision.chain):
+        pending, waiting = (current,), Counter({batch_act: 1})  # the other decisions are no part of the tour
     signing = build_signing_options(ctx, current.decision) if current else None
     return ctx.render_page(
         "signing/desk.html",

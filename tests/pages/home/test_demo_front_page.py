@@ -1,6 +1,7 @@
 """A demonstration has a front page and a guide. No other installation offers either."""
 
 import ast
+import re
 from dataclasses import replace
 
 import pytest
@@ -56,6 +57,7 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
     assert (await visitor.get("/")).headers["location"] == "/demo"
     page = await open_page(visitor, "/demo")
     assert "Ký" in page.words.partition("Phó Chủ tịch")[2]
+    assert re.search(r"đề nghị khen thưởng năm \d{4} cho một đơn vị", page.words), "the tour names its own year"
     buttons = [one for one in page.forms if one.action == "/sign-in"]
     assert len({one.value("login") for one in buttons}) == 8
     for button in buttons:
