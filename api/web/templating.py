@@ -82,6 +82,7 @@ _ACT_URL_PATTERNS = {
     "give_opinion": "/sittings/{id}/opinion",
     "place_on_decision": "/decisions/new",
     "nominate_for_movement": "/movements/{id}/proposal?unit_id={scope}",
+    "confirm_fact": "/subjects/{id}",
     "write_exemplar": "/exemplars/{id}/edit",
     "record_consent": "/exemplars/{id}/edit#record_consent",
     "publish_exemplar": "/exemplars/{id}/edit#publish_exemplar",

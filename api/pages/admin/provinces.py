@@ -189,7 +189,7 @@ def _build_rules_setup_item(ctx: PageContext, province: Province, bloc_ids: set[
     else:
         by_file = bool(ctx.container.settings.province_overlay)
         text = ctx.say("page.set_up.own_rules" if by_file else "page.set_up.common_rules")
-    return SetupChecklistItem("rules", not (left_out or conflicts), text, "/rules#own")
+    return SetupChecklistItem("rules", not (left_out or conflicts), text, "/rules")
 
 
 def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:

@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from fastapi import APIRouter
-from starlette.responses import RedirectResponse, Response
+from starlette.responses import Response
 
 from api.pages.base.act_forms import allow_uploads_for, build_fillable_act_forms, submit_act_form
 from api.pages.base.case_page import Tab
@@ -165,7 +165,8 @@ def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Ta
         counted = [one.counted.line for one in case.bloc_and_council_votes if one.counted]
         summary = f"{counted[-1].yes}/{counted[-1].of}" if counted else ""
         yield Tab(f"{case_url}/votes", say("page.nomination.votes"), summary)
-    yield Tab(f"{case_url}/history", say("page.nomination.history"))
+    is_explained = ctx.request.url.path.endswith("/explain")
+    yield Tab(f"{case_url}/history", say("page.nomination.history"), "", is_explained)
 
 
 @router.get("")
@@ -247,8 +248,8 @@ def show_nomination_history(nomination_id: str, ctx: SignedIn) -> Response:
 
 
 @router.get("/explain")
-def redirect_to_history(nomination_id: str) -> Response:
-    return RedirectResponse(f"{build_case_url(f'nomination:{nomination_id}')}/history#why", 308)
+def show_nomination_explanation(nomination_id: str, ctx: SignedIn) -> Response:
+    return _render_nomination_tab(ctx, NominationView(ctx, nomination_id), "explain")
 
 
 def _list_doubts_for_appraiser(ctx: PageContext, case: Nomination) -> list[Finding]:

@@ -1,5 +1,6 @@
 """Each task links to the exact place where it is done."""
 
+import re
 from urllib.parse import urldefrag, urljoin
 
 import httpx
@@ -30,7 +31,7 @@ async def test_every_task_leads_to_its_form(visitor, populated, login):
         url, answer = await followed(visitor, build_task_url(task))
         assert answer.status_code == 200, url
         place = urldefrag(url).fragment
-        assert not place or place in read_page(answer.text).ids, f"{url} for {task.act}"
+        assert not place or re.search(f'<form[^>]* id="{place}"', answer.text), f"{url} for {task.act}"
 
 
 async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):

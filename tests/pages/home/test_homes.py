@@ -119,6 +119,7 @@ async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(
     url = "/nominations?only=open&award_id=provincial_emulation_flag"
     form = next(one for one in (await open_page(visitor, url)).forms if one.action == "/links")
     sent = {name: form.value(name) for name in ("csrf", "key", "address")}
+    assert "Lưu trang này" not in (await visitor.get(url)).text.partition('<details class="me">')[0]
     saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
     assert saved.headers["location"] == url
     page = await visitor.get("/decisions")
@@ -185,7 +186,7 @@ async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its
 async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
     for login, count in (("so-noi-vu", 1), ("thu-ky", 0)):
         links = (await open_as(visitor, login, "/tasks")).links
-        found = [one for one in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#act", one)]
+        found = [one for one in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#rotate_bloc", one)]
         assert len(found) == count
         for url in found:
             assert (await open_page(visitor, url)).form("rotate_bloc").value("year") in url

@@ -11,6 +11,7 @@ from tests.pages.signing_in import sign_in
 pytestmark = pytest.mark.slow
 
 IN_BALLOT = f"2024.kinh-te.so-xay-dung.{MERIT}"
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 IN_BLOC = f"2024.vhxh.ban-dan-toc.{FLAG}"
 
 
@@ -34,11 +35,17 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
     page = await visitor.get(f"/nominations/{IN_BLOC}")
     assert 'aria-current="step"' in page.text
     assert "Tự chấm điểm" in page.text
-    why = f"/nominations/{IN_BLOC}/history#why"
+    why = f"/nominations/{IN_BLOC}/explain"
     assert why in read_page(page.text).links
-    moved = await visitor.get(f"/nominations/{IN_BLOC}/explain")
-    assert (moved.status_code, moved.headers["location"]) == (308, why)
-    assert ", áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
+    for url in (why, f"/nominations/{IN_BLOC}/history"):
+        assert ", áp dụng quy định có hiệu lực" in (await visitor.get(url)).text
+
+
+async def test_a_finished_case_says_how_it_ended_and_nothing_of_steps_and_places(visitor):
+    await sign_in(visitor, "kiem-toan")
+    page = read_page((await visitor.get(f"/nominations/{AWARDED}")).text)
+    assert "Vì sao" not in page.words
+    assert "Hồ sơ kết thúc thế nào" in (await visitor.get(f"/nominations/{AWARDED}/explain")).text
 
 
 async def test_a_hidden_case_explains_nothing(visitor):
@@ -46,7 +53,7 @@ async def test_a_hidden_case_explains_nothing(visitor):
     assert (await visitor.get(f"/nominations/{IN_BALLOT}/history")).status_code == 303
     await sign_in(visitor, "ban-dan-toc")
     assert (await visitor.get(f"/api/v1/nominations/{IN_BALLOT}/explain")).status_code == 404
-    for part in ("", "/eligibility", "/scores", "/votes", "/history"):
+    for part in ("", "/eligibility", "/scores", "/votes", "/history", "/explain"):
         assert (await visitor.get(f"/nominations/{IN_BALLOT}{part}")).status_code == 404, part
 
 
