@@ -74,8 +74,7 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     ballot, _ = await press_twice(tourist, 4)
     await act("uy-vien-15", f"{ballot.partition('#')[0]}/papers", no)
     for step, login, path in ((5, "pho-chu-tich", "signature"), (6, "van-thu", "issue")):
-        desk, page = await press_twice(tourist, step)
-        assert {one for one in page.links if "decision_id=" in one} == {desk}, "no other decision is offered"
+        desk, _ = await press_twice(tourist, step)
         await act(login, f"/decisions/{re.search('decision_id=(.*)', desk)[1]}/{path}", {"secret": SECRET})
 
     assert list_tour_buttons(await open_page(tourist, "/demo")) == [SECOND_TOUR, FIRST_TOUR]

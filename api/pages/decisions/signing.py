@@ -80,8 +80,8 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
     batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
     pending = _list_decisions_to_sign(ctx, batch_act)
     current = next((one for one in pending if one.decision.id == decision_id), next(iter(pending), None))
-    if current and ctx.follows_demo_tour and ctx.demo_tour and ctx.demo_tour.includes(current.decision.chain):
-        pending, waiting = (current,), Counter({batch_act: 1})  # the other decisions are no part of the tour
+    if current and _is_tours_decision(ctx, current.decision.id):
+        pending, waiting = (current,), Counter({batch_act: 1})
     signing = build_signing_options(ctx, current.decision) if current else None
     return ctx.render_page(
         "signing/desk.html",
@@ -100,6 +100,11 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         batches=ctx.container.database.signing_batches.list_latest_batches(ctx.actor.account_id),
         **(build_decision_preview(ctx, current.decision) if current else {}),
     )
+
+
+def _is_tours_decision(ctx: PageContext, decision_id: str) -> bool:
+    """Return whether a visitor's tour is about this decision, so that no other is offered."""
+    return ctx.follows_demo_tour and ctx.demo_tour is not None and ctx.demo_tour.includes(f"decision:{decision_id}")
 
 
 @router.get("/all")
@@ -257,13 +262,14 @@ async def send_decision_back(decision_id: str, ctx: PasskeyConfirmed, form: Form
 def show_signing_batch_progress(batch_id: str, ctx: PasskeyConfirmed) -> Response:
     batch = get_own_signing_batch(ctx.container.database.signing_batches, ctx.actor, batch_id)
     standing = batch.get_status_at(ctx.now)
+    is_tour = any(_is_tours_decision(ctx, one.decision_id) for one in batch.items)
     return ctx.render_page(
         "signing/batch.html",
         batch=batch,
         standing=standing,
         under_way=standing in RUNNING_BATCH_STATUSES,
         decisions=_load_visible_decisions(ctx, [one.decision_id for one in batch.items]),
-        left=sum(task.act == batch.act for task in ctx.user_tasks),
+        left=0 if is_tour else sum(task.act == batch.act for task in ctx.user_tasks),
         refresh=REFRESH_SECONDS if standing in RUNNING_BATCH_STATUSES else 0,
     )
 

@@ -3,17 +3,20 @@
 import ast
 import re
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
+from api.pages.base.context import PageContext
 from suyton.cli.serve import describe_demonstration
 from suyton.demo import keys
 from suyton.demo.province import DEMO_PROVINCE_FILES
 from tests.architecture.source import PRODUCT, sources
 from tests.factories.blanks import MERIT
+from tests.factories.populated import AWARDED
 from tests.fixtures.province import PASSWORD
 from tests.pages.page_reading import open_page
-from tests.pages.signing_in import open_as
+from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
 
@@ -68,6 +71,18 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
 @pytest.mark.usefixtures("demonstration")
 async def test_the_signer_is_told_the_pin(visitor):
     assert f"mã PIN là {keys.PASSWORD}" in (await open_as(visitor, "pho-chu-tich", "/signing?decision_id=d-1")).words
+
+
+async def test_the_tour_offers_no_decision_but_its_own(visitor, populated, monkeypatch):
+    populated.correcting("d-9", "d-0", (populated.database.case_queries.get_nomination(AWARDED),))
+    url = "/signing?act=sign&decision_id=d-1"
+    await sign_in(visitor, "pho-chu-tich")
+    assert "decision_id=d-9" in (await visitor.get(url)).text
+    monkeypatch.setattr(PageContext, "follows_demo_tour", True)
+    monkeypatch.setattr(PageContext, "demo_tour", SimpleNamespace(includes="decision:d-1".__eq__))
+    page = await visitor.get(url)
+    assert 'formaction="/signing/all"' not in page.text
+    assert set(re.findall(r"decision_id=([\w-]+)", page.text)) == {"d-1"}
 
 
 async def test_the_sample_proposal_exists_only_in_a_demonstration(visitor):
