@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import partial
 
 from fastapi import APIRouter
@@ -13,13 +13,14 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.forms import parse_year
-from api.schemas.fields import MAX_SEARCH_LENGTH
+from api.pages.history.filters import parse_filter_period
 from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
+from suyton.domain.calendar import start_of_day
 from suyton.domain.departures import ExceptionKind
 
 router = APIRouter(route_class=SnapshotRoute)
@@ -41,8 +42,8 @@ class ExceptionRow:
 
 
 @router.get("/exceptions")
-def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Response:
-    """Show the exceptions of an award year or of the last twelve months, newest first, with the count of each kind."""
+def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
+    """Show the exceptions of an award year, a period or the last twelve months, with the count of each kind."""
     filters, kind = _parse_filter(ctx), _parse_kind(ctx)
     found = find_procedure_departures(ctx.container.database, filters)
     page = found.load_page(kind, cursor)
@@ -51,7 +52,7 @@ def show_exceptions(ctx: SignedIn, cursor: str = "", question: str = "") -> Resp
         filters=filters,
         year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
         kind=kind,
-        question=question[:MAX_SEARCH_LENGTH],
+        days=filters.days and (filters.days[0].date(), filters.days[1].date() - timedelta(days=1)),
         counts=found.count_by_kind(),
         rows=_build_rows(ctx, page.items),
         further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
@@ -69,7 +70,10 @@ def export_exceptions(kind: FileKind, ctx: SignedIn) -> Response:
 def _parse_filter(ctx: PageContext) -> ExceptionFilter:
     year = parse_year(ctx.query_params.get("year", ""))
     period = ExceptionPeriod.AWARD_YEAR if year else ExceptionPeriod.LAST_TWELVE_MONTHS
-    return ExceptionFilter(year or ctx.today.year, ctx.now, ctx.visibility, ctx.query_params.get("unit_id", ""), period)
+    since, before = parse_filter_period(ctx.query_params)
+    days = (since, before or start_of_day(ctx.today + timedelta(days=1))) if since and not year else None
+    unit_id = ctx.query_params.get("unit_id", "")
+    return ExceptionFilter(year or ctx.today.year, ctx.now, ctx.visibility, unit_id, period, days)
 
 
 def _parse_kind(ctx: PageContext) -> ExceptionKind | None:

@@ -15,7 +15,7 @@ from starlette.responses import Response
 
 from api.features.exemplars.queries import count_exemplars
 from api.features.reports.yearly_pages import find_sole_readable_province
-from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.context import TRANSIENT_PARAMS, PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
@@ -87,7 +87,7 @@ def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
     """Count the year's imported awards; empty if the page is filtered by anything other than year and unit."""
     params = ctx.query_params
-    if any(params[name] for name in params if name not in {"year", "unit_id"}):
+    if any(params[name] for name in params if name not in {"year", "unit_id", *TRANSIENT_PARAMS}):
         return {}
     year = parse_year(params.get("year", "")) or default_year
     return ctx.container.database.history_imports.count_imported_awards(year, ctx.visibility, params.get("unit_id", ""))

@@ -40,6 +40,7 @@ from api.pages.base.forms import (
 )
 from api.pages.base.menu import CountedBookmark, Menu, build_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
+from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.papers.sources import Reader
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today
 from api.services.queries.explanations import DeadlineSources
@@ -84,8 +85,8 @@ from suyton.wording import Language
 
 NOBODY = Actor("", "")
 
-POSITION_PARAMS = ("cursor", "case", "nomination_id")
-"""Query parameters that hold a position or selection in a list rather than a filter."""
+TRANSIENT_PARAMS = ("cursor", "case", "nomination_id", "question", "unused")
+"""Query parameters that are no filter: a position or selection in a list, and the search that led to it."""
 
 
 @dataclass
@@ -169,12 +170,22 @@ class PageContext(PageFormatter):
     def get_form_or_query_value(self, name: str) -> str:
         return self.submitted_form.get_text(name) if self.refusal else self.query_params.get(name, "")
 
+    @property
+    def search_text(self) -> str:
+        """The search of the history that led to this page, if any."""
+        return self.query_params.get("question", "")[:MAX_SEARCH_LENGTH]
+
+    @property
+    def unused_search_words(self) -> list[str]:
+        """The phrases of that search which no filter of this page uses."""
+        return [one for one in self.query_params.get("unused", "")[:MAX_SEARCH_LENGTH].split(", ") if one]
+
     def build_url_with_params(self, path: str = "", /, **changes: object) -> str:
         """Change query parameters and reset the paging. None or "" removes a parameter."""
         unchanged = [
             (name, value)
             for name, value in self.query_params.multi_items()
-            if value and name not in changes and name not in POSITION_PARAMS
+            if value and name not in changes and name not in TRANSIENT_PARAMS
         ]
         query = urlencode([*unchanged, *((name, value) for name, value in changes.items() if value)])
         path = path or self.request.url.path

@@ -1,18 +1,20 @@
 """Answers to audit questions that need more than a list of entries: case summaries, most awards, and tampering."""
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
 from api.pages.base.context import PageContext
 from api.pages.base.forms import parse_year
+from api.services.queries.explanations import explain_nomination_status
 from api.services.visibility import may_read_decision, may_see_service_health, redact_nomination
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.records.most_honoured import AwardCount, AwardFilter
-from suyton.domain.audit import Verification
+from suyton.domain.audit import SealedEntry, Verification
+from suyton.domain.nomination.explanation import Explanation
 from suyton.domain.nomination.summary import CaseSummary
 
-ACTIONS_ANSWERED_BY_SUMMARY = frozenset({"approved", "voted", "signed", "signed_for", "awarded", "cancelled"})
-_FILTERS_OF_ENTRIES = frozenset({"account_id", "since", "until", "before", "tag", "stage", "noun"})
+_FILTERS_OF_ENTRIES = frozenset({"account_id", "person", "role", "since", "until", "before", "tag", "stage", "noun"})
 """Filters that a summary cannot apply. With one of them, the audit entries say who approved."""
 CASES_SHOWN = 5
 RANKS_SHOWN = 10
@@ -30,7 +32,11 @@ class CasesAnswer:
     """The case summaries that answer an audit question."""
 
     summaries: tuple[CaseSummary, ...]
+    explanations: Mapping[str, Explanation]
+    """By nomination id, if the search asked why."""
     has_more: bool
+    says_who_approved: bool
+    """True if the summaries answer the search, so that the audit entries need no summing up."""
 
 
 @dataclass(frozen=True)
@@ -41,19 +47,19 @@ class LogStatus:
     """True until a check has ended since the user started one."""
 
 
-def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
-    """Load summaries of the latest matching cases for a question about their approval, vote, signature or award."""
+def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> CasesAnswer | None:
+    """Summarise the latest cases of the named nominee or decision, or those that the entries approve or award."""
     params = {name: value for name, value in ctx.query_params.items() if value}
-    unit_id, name, action = params.get("unit_id", ""), params.get("honoured", ""), params.get("about", "")
-    asks_only_names = "question" in params and not (action or "act" in params)
-    if asks_only_names or "approved" in {action, params.get("act")}:
-        if params.keys() & _FILTERS_OF_ENTRIES:
-            return None
-        action = "approved"
-    ids = _list_nominations_of_decision(ctx, params.get("chain", ""), action) if action else ()
-    names_cases = unit_id or name or (params.get("act") == "approved" and "chain" not in params)
-    if not (ids or (action in ACTIONS_ANSWERED_BY_SUMMARY and names_cases)):
+    unit_id, name, action = params.get("unit_id", ""), params.get("honoured", ""), params.get("act", "")
+    ids = _list_nominations_of_decision(ctx, params.get("chain", ""), params.get("about", ""))
+    is_named, has_entry_filter = bool(ids or unit_id or name), bool(params.keys() & _FILTERS_OF_ENTRIES)
+    if action not in {"approved", "awarded"} and (action or not is_named):
         return None
+    if action or has_entry_filter:
+        listed = (one.entry.chain.partition(":") for one in entries)
+        ids = ids or tuple({id_ for case_type, _, id_ in listed if case_type == "nomination"})
+        if not ids:
+            return None
     filters = NominationFilter(
         ids=ids,
         unit_id=unit_id,
@@ -63,9 +69,21 @@ def load_cases_answer(ctx: PageContext) -> CasesAnswer | None:
         year=parse_year(params.get("year", "")) or 0,
         visible_to=ctx.visibility,
     )
-    page = ctx.container.case_queries.list_nominations(filters, limit=CASES_SHOWN)
-    summaries = ctx.load_case_summaries([redact_nomination(ctx.visibility, one) for one in page.items])
-    return CasesAnswer(tuple(summaries.values()), bool(page.next_cursor))
+    queries = ctx.container.case_queries
+    page = queries.list_nominations(filters, limit=CASES_SHOWN)
+    cases = [redact_nomination(ctx.visibility, one) for one in page.items]
+    explanations = {
+        one.id: explain_nomination_status(queries, ctx.container.rulebooks, one, ctx.visibility, ctx.now)
+        for one in cases
+        if "why" in params
+    }
+    asks_who_approved = (action or params.get("about")) in {"approved", "awarded"}
+    return CasesAnswer(
+        tuple(ctx.load_case_summaries(cases).values()),
+        explanations,
+        has_more=bool(page.next_cursor),
+        says_who_approved=bool(cases) and asks_who_approved and not has_entry_filter,
+    )
 
 
 def _list_nominations_of_decision(ctx: PageContext, chain: str, action: str) -> tuple[str, ...]:

@@ -1,8 +1,7 @@
-"""The audit log page. Its filters are query parameters, which a question can set."""
+"""The audit log page. Its filters are query parameters, which a search can set."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
 from functools import partial
 from urllib.parse import quote
 
@@ -15,26 +14,27 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_handling import form_route
-from api.pages.base.formatting import Options
-from api.pages.base.forms import Form, parse_year
+from api.pages.base.forms import Form
 from api.pages.base.grouping import group_by
 from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
-from api.pages.history.questions import (
+from api.pages.history.filters import (
     COLLECTIVE_RESULT_TAGS,
-    DATE_PARAMS,
     SIGNING_ACTIONS,
     TAGS_BY_ACTION,
-    QuestionReading,
     describe_filters,
-    parse_filter_time,
-    read_question,
-    suggest_questions_for_namesakes,
+    find_whole_year,
+    list_active_chips,
+    map_filter_choices,
+    parse_audit_filter,
+    suggest_action_chips,
+    suggest_chips_for_unused_words,
+    suggest_period_chips,
 )
+from api.pages.history.questions import DeclinedSearch, resolve_search
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health
 from api.web.routing import SnapshotRoute
-from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
@@ -43,48 +43,29 @@ from workflows.schedules import start_verification_now
 
 router = APIRouter(route_class=SnapshotRoute)
 
-SUGGESTED_ACTIONS = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
-
-ACTIONS_DONE_BY_UNITS = frozenset({"voted"})
-"""Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
-
-FILTER_PARAMS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
 VOTE_TAG = "voter:ballot:cast"
 REFRESH_SECONDS = 5
-CASE_TYPES = (
-    "nomination",
-    "round",
-    "ballot",
-    "sitting",
-    "decision",
-    "assignment",
-    "certificate",
-    "subject",
-    "unit",
-    "bloc",
-)
 
 
 @router.get("/history")
 def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
-    """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
-    if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
-        return RedirectResponse(read_question(ctx, question).url, 303)
+    """Show the filtered audit log, newest first; a search `q` redirects to its filters."""
     params = ctx.query_params
-    question = params.get("question", "")[:MAX_SEARCH_LENGTH]
-    if question and (reading := read_question(ctx, question)).is_declined:
-        return _render_unanswered_question(ctx, question, reading)
+    if text := " ".join((q or (params.get("question", "") if len(params) == 1 else "")).split())[:MAX_SEARCH_LENGTH]:
+        search = resolve_search(ctx, text)
+        if isinstance(search, DeclinedSearch):
+            return ctx.render_page("history_declined.html", question=text, search=search)
+        return RedirectResponse(search.url, 303)
     if params.get("ask") in tuple(Topic):
-        return _render_topic(ctx, Topic(params["ask"]), question)
-    filters = _parse_audit_filter(ctx)
+        return _render_topic(ctx, Topic(params["ask"]))
+    filters = parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
     found = ctx.container.case_queries.list_audit_entries(filters, cursor, oldest_first=oldest_first)
-    cases = load_cases_answer(ctx)
-    is_answered = cases and cases.summaries and "approved" in {params.get("about"), params.get("act")}
-    summary = None if is_answered else _summarise_who_acted(ctx, params)
+    cases = None if cursor else load_cases_answer(ctx, found.items)
+    summary = None if cases and cases.says_who_approved else _summarise_who_acted(ctx, params)
     entries = (*found.items, *(summary.entries if summary else ()))
     broken = {one.hash for one in found.items if not has_valid_entry_hash(one)}
-    folds_votes = not (filters.tag or filters.tags or filters.account_id)
+    folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person)
     return ctx.render_page(
         "history.html",
         history=found,
@@ -92,14 +73,16 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         answer=summary,
         cases=cases,
         asked=params,
-        chips=tuple(_list_active_filter_chips(ctx, params)),
-        offered=_suggest_filter_chips(ctx, params),
+        chips=tuple(list_active_chips(ctx)),
+        similar=suggest_chips_for_unused_words(ctx),
+        offered=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
+        whole_year=find_whole_year(params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
         further=ctx.build_url_with_params(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
         undo_links=ctx.container.database.exceptions.find_undo_links(entries),
         broken=broken,
-        choices=_map_filter_choices(ctx),
+        choices=map_filter_choices(ctx),
         described=describe_filters(ctx, params),
     )
 
@@ -113,42 +96,14 @@ def _group_votes_by_ballot(entries: Sequence[SealedEntry], broken: Collection[st
     return list(group_by(entries, get_row_key).values())
 
 
-def _map_filter_choices(ctx: PageContext) -> dict[str, Options]:
-    return {
-        "unit_id": ctx.unit_choices,
-        "award_id": ctx.award_choices,
-        "account_id": ctx.person_choices,
-        "act": ctx.build_select_options("deed", TAGS_BY_ACTION),
-        "tag": ctx.build_select_options("tag", ctx.list_vocabulary_codes("tag")),
-        "stage": ctx.build_select_options("stage.office", ctx.list_vocabulary_codes("stage.office")),
-        "noun": ctx.build_select_options("noun", CASE_TYPES),
-        "bloc_id": ctx.bloc_choices,
-    }
-
-
-def _render_unanswered_question(ctx: PageContext, question: str, reading: QuestionReading) -> Response:
-    """Render the page for a question that cannot be answered, with the filters that were understood filled in."""
-    chosen = {"act": reading.filters.get("about", ""), **reading.filters}
-    return ctx.render_page(
-        "history_declined.html",
-        question=question,
-        reading=reading,
-        rewordings=suggest_questions_for_namesakes(ctx, question, reading),
-        choices=_map_filter_choices(ctx),
-        chosen=chosen,
-        described=describe_filters(ctx, chosen),
-    )
-
-
-def _render_topic(ctx: PageContext, topic: Topic, question: str = "") -> Response:
+def _render_topic(ctx: PageContext, topic: Topic) -> Response:
     is_ranking = topic is Topic.MOST
     log = None if is_ranking else load_log_status(ctx)
     return ctx.render_page(
         "history_topic.html",
         refresh=REFRESH_SECONDS if log and log.is_checking else 0,
         topic=topic,
-        question=question,
-        chips=tuple(_list_active_filter_chips(ctx, ctx.query_params)) if is_ranking else (),
+        chips=tuple(list_active_chips(ctx)) if is_ranking else (),
         found=list_most_honoured(ctx) if is_ranking else log,
     )
 
@@ -182,7 +137,7 @@ def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
 
 
 def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    filters, oldest_first = _parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
+    filters, oldest_first = parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
     load_page = partial(
         ctx.container.case_queries.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
     )
@@ -204,96 +159,6 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
 
 
 EXPORT_BATCH_SIZE = 1000
-
-
-def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
-    """Parse query parameters into a filter, ignoring invalid values; `action` overrides the parameter `act`."""
-    params = ctx.query_params
-    action, unit_id = action or params.get("act", ""), params.get("unit_id", "")
-    by_unit = params.get("act") in ACTIONS_DONE_BY_UNITS
-    person, honoured = params.get("account_id", ""), params.get("honoured", "")
-    year = parse_year(params.get("year", ""))
-    since, before = (parse_filter_time(params.get("since", "")), parse_filter_time(params.get("before", "")))
-    if until := parse_filter_time(params.get("until", "")):
-        before = until + timedelta(days=1)
-    is_about_cases = bool(honoured or (unit_id and not by_unit))
-    return HistoryFilter(
-        chain=params.get("chain", ""),
-        noun=params.get("noun", ""),
-        unit_id=unit_id if by_unit else "",
-        cases_of=(unit_id, year) if is_about_cases else None,
-        award_year=0 if is_about_cases else year,
-        honoured=honoured,
-        bloc_id=params.get("bloc_id", ""),
-        award_id=params.get("award_id", ""),
-        stage=params.get("stage", ""),
-        account_id="" if action in SIGNING_ACTIONS else person,
-        signer_id=person if action in SIGNING_ACTIONS else "",
-        signatures=action in SIGNING_ACTIONS,
-        tag=params.get("tag", ""),
-        tags=TAGS_BY_ACTION.get(action, ()),
-        for_another=action == "signed_for",
-        to_bring=params.get("to_bring", ""),
-        since=since,
-        before=before,
-        visible_to=ctx.visibility,
-    )
-
-
-# --- filter chips ---------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class FilterChip:
-    """A filter's label with the URL that removes or adds the filter."""
-
-    words: str
-    address: str
-    count: int | None = None
-
-
-def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator[FilterChip]:
-    for name, words in describe_filters(ctx, params).items():
-        yield FilterChip(words, ctx.build_url_with_params(**{name: "", "question": ""}))
-
-
-def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[FilterChip, ...]:
-    """Suggest further filters for the audit log, with entry counts where the query is cheap."""
-    if params.get("act") == "returned" and not params.get("to_bring"):
-        papers = ctx.container.case_queries.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
-        return tuple(
-            FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one, question=""), count)
-            for one, count in papers
-        )
-    if params.get("act") or params.get("tag"):
-        return ()
-    is_narrow = any(params.get(name) for name in NARROW_FILTERS)
-    count = ctx.container.case_queries.count_entries_by_tag
-    tags = count(_parse_audit_filter(ctx)) if is_narrow else None
-    signed = count(_parse_audit_filter(ctx, "signed")) if is_narrow else None
-    return tuple(
-        FilterChip(
-            ctx.get_label("deed", action),
-            ctx.build_url_with_params(act=action, about="", question=""),
-            _count_entries_of_action(action, signed if action in SIGNING_ACTIONS else tags),
-        )
-        for action in SUGGESTED_ACTIONS
-    )
-
-
-NARROW_FILTERS = ("unit_id", "honoured", "chain", "account_id")
-"""Filters that leave few enough entries to count them."""
-
-
-def _count_entries_of_action(action: str, tag_counts: Mapping[tuple[str, bool], int] | None) -> int | None:
-    """Sum the audit entries of `action` in `tag_counts`, whose keys are (tag, was done on another's behalf)."""
-    if tag_counts is None:
-        return None
-    return sum(
-        count
-        for (tag, for_another), count in tag_counts.items()
-        if tag in TAGS_BY_ACTION[action] and (for_another or action != "signed_for")
-    )
 
 
 # --- the answer ----------------------------------------------------------------------------------
@@ -323,13 +188,18 @@ class HistorySummary:
 
 
 def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
-    """Group the action's audit entries by who did it; None if there is no other filter or too many entries match."""
+    """Group the action's audit entries by who did it; None if there is no other filter or too many entries match.
+
+    The result reads as an answer, so a search with unused words gets none unless it names a case.
+    """
     action = params.get("about") or params.get("act", "")
     if params.get("about") == "voted":  # ballot papers belong to no case, so the cases' summaries answer this
         return None
-    if action not in TAGS_BY_ACTION or not any(params.get(name) for name in (*FILTER_PARAMS, *DATE_PARAMS)):
+    if ctx.unused_search_words and not params.get("about"):
         return None
-    found = ctx.container.case_queries.list_audit_entries(_parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
+    if action not in TAGS_BY_ACTION or not describe_filters(ctx, params).keys() - {"act", "about"}:
+        return None
+    found = ctx.container.case_queries.list_audit_entries(parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
     if found.next_cursor:
         return None
     by: dict[ActionPerformer, list[SealedEntry]] = {}

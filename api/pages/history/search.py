@@ -1,11 +1,13 @@
 """The site-wide search."""
 
+from urllib.parse import urlencode
+
 from fastapi import APIRouter
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.grouping import group_by
-from api.pages.history.questions import read_question
+from api.pages.history.questions import DeclinedSearch, resolve_search
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import extract_first_year, split_off_decision_number
 from api.web.routing import SnapshotRoute
@@ -26,7 +28,9 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     if len(exact) == 1:
         return RedirectResponse(build_case_url(exact[0].subject), 303)
     found = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
-    if text and not found and (reading := read_question(ctx, text)).filters:
-        return RedirectResponse(reading.url, 303)
+    if text and not found:
+        search = resolve_search(ctx, text)
+        if isinstance(search, DeclinedSearch) or search.is_understood:
+            return RedirectResponse(f"/history?{urlencode({'q': text})}", 303)
     groups = group_by(found, lambda one: one.noun)
     return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=found)

@@ -45,19 +45,23 @@ def get_month_range(year: int, month: int, month_count: int = 1) -> DateRange:
 
 _YEAR = r"(?: (?:(?:nam|of|in) )?(?:19|20)\d\d)?"
 _MONTHS = "january february march april may june july august september october november december"
+# What makes a week, month, quarter or year the present or the previous one. “3 tháng trước” is neither.
+_AFTER_NOUN = "(?:nay|truoc|vua qua|vua roi)"
+_BEFORE_NOUN = "(?:this|current|last|previous)"
 _ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4}
 
 _PERIOD_PATTERNS = {
     "marked": r"d\d{8}d\d{8}",
     "day": r"hom nay|hom qua|hom kia|today|yesterday",
-    "week": r"tuan (?:nay|truoc)|(?:this|last) week",
-    "this_month": r"thang (?:nay|truoc)|(?:this|last) month",
-    "this_quarter": r"quy (?:nay|truoc)|(?:this|last) quarter",
+    "week": rf"(?<!\d )tuan {_AFTER_NOUN}|{_BEFORE_NOUN} week",
+    "this_month": rf"(?<!\d )thang {_AFTER_NOUN}|{_BEFORE_NOUN} month",
+    "this_quarter": rf"(?<!\d )quy {_AFTER_NOUN}|{_BEFORE_NOUN} quarter",
+    "this_year": rf"nam (?:nay|ngoai)|(?<!\d )nam {_AFTER_NOUN}|{_BEFORE_NOUN} year",
     "half": rf"(?:6|sau) thang (?:dau|cuoi) nam{_YEAR}",
     "begun": r"(?<=\btu )dau (?:nam|quy|thang|tuan)(?! (?:19|20)\d\d)"
     r"|(?<=\bsince )(?:the )?(?:beginning|start) of (?:the|this) (?:year|quarter|month|week)",
     "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}"
-    rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil ))(?:{_MONTHS.replace(' ', '|')}){_YEAR}",
+    rf"|(?:(?<=\bin )|(?<=\bsince )|(?<=\buntil )|(?!may(?! \d{{4}})))(?:{_MONTHS.replace(' ', '|')}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
 _ANY_PERIOD = re.compile("|".join(rf"(?P<{kind}>\b(?:{pattern})\b)" for kind, pattern in _PERIOD_PATTERNS.items()))
@@ -91,6 +95,10 @@ def _parse_relative_quarter(text: str, today: date, year: int) -> DateRange:
     return get_month_range(back.year, _get_quarter_start_month(back), 3)
 
 
+def _parse_relative_year(text: str, today: date, year: int) -> DateRange:
+    return get_month_range(today.year - _means_previous_period(text), 1, 12)
+
+
 def _parse_half_year(text: str, today: date, year: int) -> DateRange:
     first = 7 if "cuoi" in text else 1
     return get_month_range(year or today.year - (first > today.month), first, 6)
@@ -119,7 +127,7 @@ def _parse_numbered_quarter(text: str, today: date, year: int) -> DateRange:
 
 
 def _means_previous_period(text: str) -> bool:
-    return bool({"truoc", "last"}.intersection(text.split()))
+    return bool({"truoc", "ngoai", "vua", "last", "previous"}.intersection(text.split()))
 
 
 def _get_quarter_start_month(day: date) -> int:
@@ -132,6 +140,7 @@ _PERIOD_PARSERS: dict[str, Callable[[str, date, int], DateRange]] = {
     "week": _parse_relative_week,
     "this_month": _parse_relative_month,
     "this_quarter": _parse_relative_quarter,
+    "this_year": _parse_relative_year,
     "half": _parse_half_year,
     "begun": _parse_period_to_date,
     "month": _parse_named_month,

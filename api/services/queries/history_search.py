@@ -1,14 +1,14 @@
-"""Parses a plain-language search of the audit log: “Ai đã ký cho Sở Văn hóa năm 2023?”.
+"""Finds the terms in a search of the audit log: “Ai đã ký cho Sở Văn hóa năm 2023?”.
 
-It recognises no grammar, only names, decision numbers, years and dates. Every other word that is no
-filler is returned as unknown, and the page then declines the question.
+It recognises no grammar, only names, decision numbers, years and dates. It notes which term each word belongs to, so
+that the page can name the words that it did not use.
 """
 
 import re
 import unicodedata
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from itertools import groupby
 from typing import NamedTuple
 
@@ -17,22 +17,29 @@ from api.services.queries.date_ranges import Period, encode_date_range_token, fi
 Names = Iterable[tuple[str, str]]
 """Pairs of id and name. An id with several names occurs several times."""
 
+UNKNOWN = ""
+FILLER = "-"
+"""The field of words that say nothing, such as “the”. It sorts before the others, so a name wins over a filler."""
+
 
 @dataclass(frozen=True)
-class ParsedQuestion:
-    """A parsed query: matched ids by field, a year, a date range and a decision number."""
+class ParsedSearch:
+    """A search, word by word."""
 
-    meant: Mapping[str, str]
-    year: int = 0
-    since: date | None = None
-    until: date | None = None
-    """The last day of the range, inclusive."""
-    number: str = ""
-    """The number of a decision, such as ``03/QĐ-UBND``."""
-    unknown: tuple[str, ...] = ()
-    """Unrecognised phrases, as typed."""
-    is_range_doubtful: bool = False
-    """True if an unknown word precedes a date and may change its meaning, as in “before December”."""
+    values: Mapping[str, str]
+    """The matched ids by field, and the fields ``year``, ``number`` and ``period``, which is ``first/last``."""
+    words: tuple[tuple[str, str], ...]
+    """Each word as it was typed, with the field that uses it."""
+
+    def list_phrases(self, fields: Collection[str] = (UNKNOWN,)) -> tuple[str, ...]:
+        """List the runs of words that belong to these fields."""
+        runs = groupby(self.words, key=lambda one: one[1] in fields)
+        return tuple(" ".join(word for word, _ in run) for is_wanted, run in runs if is_wanted)
+
+    def list_fields_after(self, field: str) -> list[str]:
+        """List the field of each word from the first word of ``field`` on."""
+        fields = [one for _, one in self.words]
+        return fields[fields.index(field) :] if field in fields else []
 
 
 class QuestionWord(NamedTuple):
@@ -53,59 +60,44 @@ class NameMatch(NamedTuple):
     field: str
     value: str
 
+    @property
+    def positions(self) -> range:
+        return range(self.start, self.start + self.length)
 
-def parse_audit_search_query(
-    question: str,
-    names_by_field: Mapping[str, Names],
-    partial_fields: Iterable[str] = (),
-    stop_words: Iterable[str] = (),
-    today: date = date.max,
-) -> ParsedQuestion:
-    """Parse a query against the known names of each field.
+
+def parse_search(
+    text: str, names_by_field: Mapping[str, Names], partial_fields: Collection[str] = (), today: date = date.max
+) -> ParsedSearch:
+    """Parse a search against the known names of each field.
 
     Longer names match first and no word matches twice: “Bằng khen Thủ tướng” is not a “Bằng khen”. Names in
-    ``partial_fields`` may be partial (“Sở Văn hóa”) if unambiguous.
+    ``partial_fields`` may be partial (“Sở Văn hóa”) if unambiguous. Of two values for one field, the
+    longer or the earlier one counts.
     """
-    number, rest = split_off_decision_number(question)
-    rest, typed_by_token, wrong_days = _replace_dates_with_tokens(rest)
+    number, rest = split_off_decision_number(text)
+    rest, typed_by_token = _replace_dates_with_tokens(rest)
     typed = [typed_by_token.get(one, one) for one in _WORD.findall(unicodedata.normalize("NFC", rest))]
     words = split_into_words(rest)
-    year = next((at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)), None)
-    in_year = int(words[year].letters) if year is not None else 0
-    periods = _find_periods_with_word_indexes(words, today, in_year)
-    since, until, taken = _read_date_range(words, periods)
-    # Beside a month without a year, a separate year may be the month's or the award's.
-    if year is None or any(one.lacks_year or year in place for one, place in periods):
-        in_year = 0
-    else:
-        taken.add(year)
-    clear = set(taken)
-    meant: dict[str, str] = {}
-    matches = sorted(set(_find_name_matches(words, names_by_field, frozenset(partial_fields))), reverse=True)
+    values, fields = _read_time(words, today)
+    matches = sorted(set(_find_name_matches(words, names_by_field, partial_fields)), reverse=True)
+    chosen: list[NameMatch] = []
     for _, alike in groupby(matches, key=lambda one: one[:4]):
-        find, *others = alike
-        positions = range(find.start, find.start + find.length)
-        if find.field in meant or taken.intersection(positions):
-            continue
-        taken.update(positions)
-        if not others:
-            meant[find.field] = find.value
-            clear.update(positions)
-    # In “ai ký 3217”, the number ends the question and follows the action. Elsewhere it may be a day or a count.
+        found, *others = alike
+        if fields.keys().isdisjoint(found.positions):
+            fields.update(dict.fromkeys(found.positions, UNKNOWN))
+            chosen += [] if others else [found]
+    for found in sorted(chosen, key=lambda one: (-one.length, one.start)):
+        if values.setdefault(found.field, found.value) == found.value:
+            fields.update(dict.fromkeys(found.positions, found.field))
+    # In “ai ký 3217”, the number ends the search and follows the action. Elsewhere it may be a day or a count.
     last = len(words) - 1
-    follows_action = any(one.field == "act" and one.start + one.length == last for one in matches)
-    if follows_action and not number and last not in clear and typed[last].isdecimal():
-        number = typed[last]
-        clear.add(last)
-    unread_periods = {at for _, place in periods for at in place} - clear  # named whole, with their fillers
-    for filler in _find_name_matches(words, {"": [("", one) for one in stop_words]}, frozenset()):
-        clear.update(range(filler.start, filler.start + filler.length))
-    unmatched = [at for at in range(len(words)) if at not in clear or at in unread_periods]
-    is_doubtful = any(place.start - 1 in unmatched for _, place in periods)
-    # Join adjacent unrecognised words into phrases.
-    runs = groupby(enumerate(unmatched), key=lambda one: one[1] - one[0])
-    unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)
-    return ParsedQuestion(meant, in_year, since, until, number, (*wrong_days, *unknown), is_doubtful)
+    if not number and fields.get(last - 1) == "act" and last not in fields and typed[last].isdecimal():
+        number = typed.pop()
+    labelled = [(word, fields.get(at, UNKNOWN)) for at, word in enumerate(typed)]
+    if number:
+        values["number"] = number
+        labelled.append((number, "number"))
+    return ParsedSearch({field: value for field, value in values.items() if value}, tuple(labelled))
 
 
 _WORD = re.compile(r"[^\W_]+")
@@ -123,6 +115,22 @@ def matches_search_query(text: str, query: str) -> bool:
     )
 
 
+STEM_LENGTH = 5
+"""Enough letters to tell words apart, and few enough for “attended” to match “attendance”."""
+
+
+def count_shared_words(label: str, phrases: Iterable[str]) -> int:
+    """Count the phrases' words that the label has too; 0 unless these are a whole phrase or several words."""
+
+    def list_stems(text: str) -> list[QuestionWord]:
+        return [one._replace(letters=one.letters.removesuffix("s")[:STEM_LENGTH]) for one in split_into_words(text)]
+
+    known = list_stems(label)
+    found = [[any(word.matches_word(one) for one in known) for word in list_stems(phrase)] for phrase in phrases]
+    count = sum(map(sum, found))
+    return count if any(all(one) or sum(one) > 1 for one in found) else 0
+
+
 def _normalise_word(text: str) -> QuestionWord:
     chars = unicodedata.normalize("NFD", text.casefold().replace("đ", "d\u0335"))
     marks = sorted(char for char in chars if unicodedata.combining(char))
@@ -131,7 +139,7 @@ def _normalise_word(text: str) -> QuestionWord:
 
 
 def _find_name_matches(
-    words: tuple[QuestionWord, ...], known: Mapping[str, Names], partial_fields: frozenset[str]
+    words: tuple[QuestionWord, ...], known: Mapping[str, Names], partial_fields: Collection[str]
 ) -> Iterator[NameMatch]:
     for field, names in known.items():
         for value, name in names:
@@ -158,28 +166,54 @@ def _count_matching_leading_words(words: tuple[QuestionWord, ...], name_words: t
 
 _DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
 _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
-_FROM = ("từ ngày", "từ", "since", "from")
-_TO = ("đến hết ngày", "đến ngày", "đến hết", "đến", "until", "to")
+_TIME_NOUNS = ("award year", "year", "năm xét", "năm", "tháng", "ngày")
+"""These belong to the year or date that follows them. Alone, as in “by month”, they are unknown."""
+_FROM = ("kể từ", "từ", "since", "from")
+_TO = ("đến hết", "đến", "until", "to")
+_BEFORE = ("trước", "before")
+_AFTER = ("sau", "after")
 _TO_NOW = split_into_words("đến nay")
 
 
-def _replace_dates_with_tokens(question: str) -> tuple[str, dict[str, str], list[str]]:
-    """Replace dates (17/12/2026) and months (12/2026) with tokens; also return each as typed, and the invalid ones."""
+def _replace_dates_with_tokens(text: str) -> tuple[str, dict[str, str]]:
+    """Replace dates (17/12/2026) and months (12/2026) with single words; also return each as it was typed."""
     typed_by_token: dict[str, str] = {}
-    invalid: list[str] = []
 
     def replace_date(match: re.Match[str]) -> str:
         day, month, year = match.groups()
         try:
             first = date(int(year), int(month), int(day or 1))
+            token = encode_date_range_token(first, first if day else get_month_range(first.year, first.month)[1])
         except ValueError:
-            invalid.append(match[0])
-            return " "
-        token = encode_date_range_token(first, first if day else get_month_range(first.year, first.month)[1])
+            token = f"invalid{match.start()}"
         typed_by_token[token] = match[0]
         return f" {token} "
 
-    return _DAY.sub(replace_date, question), typed_by_token, invalid
+    return _DAY.sub(replace_date, text), typed_by_token
+
+
+def _read_time(words: tuple[QuestionWord, ...], today: date) -> tuple[dict[str, str], dict[int, str]]:
+    """Read the period and the award year. Return their values, and the field of each word of time by its index.
+
+    Time that is not understood whole, such as “before 2023”, is unknown as a whole.
+    """
+    years = [at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)]
+    periods = _find_periods_with_word_indexes(words, today, int(words[years[0]].letters) if years else 0)
+    values, fields = {}, {at: UNKNOWN for _, place in periods for at in _include_relation(words, place)}
+    if found := _read_date_range(words, periods):
+        first, last, taken = found
+        values["period"] = f"{first or ''}/{last or ''}"
+        fields.update(dict.fromkeys(taken, "period"))
+    years = [at for at in years if at not in fields]
+    for at in years:
+        place = _include_time_noun(words, range(at, at + 1))
+        whole = _include_relation(words, place)
+        # Beside a month without a year, a separate year may be the month's or the award's.
+        is_clear = len(years) == 1 and whole == place and not any(one.lacks_year for one, _ in periods)
+        fields.update(dict.fromkeys(whole, "year" if is_clear else UNKNOWN))
+        if is_clear:
+            values["year"] = words[at].letters
+    return values, fields
 
 
 def _find_periods_with_word_indexes(
@@ -187,32 +221,43 @@ def _find_periods_with_word_indexes(
 ) -> list[tuple[Period, range]]:
     text = " ".join(one.letters for one in words)
     return [
-        (one, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1))
+        (one, _include_time_noun(words, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1)))
         for one in find_periods(text, today, year)
     ]
 
 
 def _read_date_range(
     words: tuple[QuestionWord, ...], periods: list[tuple[Period, range]]
-) -> tuple[date | None, date | None, set[int]]:
-    """Parse “A”, “from A”, “until A” or “from A until B” into (first day, last day, indexes of the words used).
-
-    Return (None, None, set()) if the periods are arranged in any other way.
-    """
+) -> tuple[date | None, date | None, range] | None:
+    """Parse one period, or “from A until B”, into (first day, last day, indexes of the words used)."""
     match periods:
         case [(period, place)]:
-            if lead := _find_phrase_before(words, place.start, _FROM):
+            (first, last), whole = period.span, _include_relation(words, place)
+            if _find_phrase_before(words, place.start, _FROM):
                 runs_to_now = _count_matching_leading_words(words[place.stop :], _TO_NOW) == len(_TO_NOW)
-                end = place.stop + (len(_TO_NOW) if runs_to_now else 0)
-                return period.span[0], None, {*range(lead.start, end)}
-            if lead := _find_phrase_before(words, place.start, _TO):
-                return None, period.span[1], {*lead, *place}
-            return *period.span, {*place}
-        case [(first, first_place), (last, last_place)] if first.span[0] <= last.span[0]:
-            if link := _find_phrase_before(words, last_place.start, _TO):
-                lead = _find_phrase_before(words, first_place.start, _FROM)
-                return first.span[0], last.span[1], {*lead, *first_place, *link, *last_place}
-    return None, None, set()
+                return first, None, range(whole.start, whole.stop + (len(_TO_NOW) if runs_to_now else 0))
+            if _find_phrase_before(words, place.start, _TO):
+                return None, last, whole
+            if _find_phrase_before(words, place.start, _BEFORE):
+                return None, first - timedelta(days=1), whole
+            if _find_phrase_before(words, place.start, _AFTER):
+                return last + timedelta(days=1), None, whole
+            return first, last, place
+        case [(early, early_place), (late, late_place)] if early.span[0] <= late.span[0]:
+            link = _find_phrase_before(words, late_place.start, (*_TO, "and"))
+            lead = _find_phrase_before(words, early_place.start, (*_FROM, "between"))
+            if link and link.start == early_place.stop:
+                return early.span[0], late.span[1], range(early_place.start - len(lead), late_place.stop)
+    return None
+
+
+def _include_time_noun(words: tuple[QuestionWord, ...], place: range) -> range:
+    return range(place.start - len(_find_phrase_before(words, place.start, _TIME_NOUNS)), place.stop)
+
+
+def _include_relation(words: tuple[QuestionWord, ...], place: range) -> range:
+    relation = _find_phrase_before(words, place.start, (*_FROM, *_TO, *_BEFORE, *_AFTER))
+    return range(place.start - len(relation), place.stop)
 
 
 def _find_phrase_before(words: tuple[QuestionWord, ...], end: int, phrases: Iterable[str]) -> range:

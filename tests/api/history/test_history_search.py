@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from api.services.queries.history_search import parse_audit_search_query
+from api.services.queries.history_search import FILLER, parse_search
 
 KNOWN = {
     "unit": [
@@ -44,8 +44,7 @@ KNOWN = {
     ],
 )
 def test_a_question_is_understood(question, meant, year):
-    found = parse_audit_search_query(question, KNOWN, ("unit",))
-    assert (found.meant, found.year) == (meant, year)
+    assert parse_search(question, KNOWN, ("unit",)).values == meant | ({"year": str(year)} if year else {})
 
 
 TODAY = date(2026, 12, 24)  # a Thursday
@@ -74,24 +73,39 @@ TODAY = date(2026, 12, 24)  # a Thursday
         ("từ đầu năm", date(2026, 1, 1), None),
         ("6 tháng đầu năm 2025", date(2025, 1, 1), date(2025, 6, 30)),
         ("who signed in November", date(2026, 11, 1), date(2026, 11, 30)),
+        *((one, date(2026, 1, 1), date(2026, 12, 31)) for one in ("this year", "năm nay", "nam nay")),
+        *(
+            (one, date(2025, 1, 1), date(2025, 12, 31))
+            for one in ("last year", "năm ngoái", "năm trước", "năm vừa qua")
+        ),
+        *((one, date(2026, 12, 1), date(2026, 12, 31)) for one in ("this month", "tháng này")),
+        *((one, date(2026, 11, 1), date(2026, 11, 30)) for one in ("last month", "tháng trước", "November")),
+        ("ai ký trước tháng 12", None, date(2026, 11, 30)),
+        ("after 17/12/2026", date(2026, 12, 18), None),
+        ("between 1/3/2023 and 31/5/2023", date(2023, 3, 1), date(2023, 5, 31)),
+        ("May 2026", date(2026, 5, 1), date(2026, 5, 31)),
+        ("who may sign", None, None),
+        ("3 tháng trước", None, None),
+        ("since 2023", None, None),
+        ("2023, 2024", None, None),
         ("signed last week", date(2026, 12, 14), date(2026, 12, 20)),
     ],
 )
 def test_days_are_understood_and_no_longer_a_year(question, since, until):
-    found = parse_audit_search_query(question, KNOWN, today=TODAY)
-    assert (found.since, found.until, found.year) == (since, until, 0)
+    found = parse_search(question, KNOWN, today=TODAY).values
+    assert (found.get("period", "/"), found.get("year")) == (f"{since or ''}/{until or ''}", None)
 
 
 @pytest.mark.parametrize("question", ["6 tháng cuối năm", "quý 3", "tháng 7"])
 def test_days_without_a_year_are_the_latest_that_have_begun(question):
-    assert parse_audit_search_query(question, KNOWN, today=date(2027, 3, 1)).since == date(2026, 7, 1)
+    assert parse_search(question, KNOWN, today=date(2027, 3, 1)).values["period"].startswith("2026-07-01/")
 
 
 @pytest.mark.parametrize(
     "question", ["số 03/QĐ-UBND", "Quyết định số 03/QĐ–UBND ngày 24/12/2026", "ai ký 03 / QĐ-UBND?"]
 )
 def test_a_decision_is_searched_for_by_its_number_as_printed(question):
-    assert parse_audit_search_query(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"
+    assert parse_search(question, KNOWN, today=TODAY).values["number"] == "03/QĐ-UBND"
 
 
 @pytest.mark.parametrize(
@@ -101,15 +115,18 @@ def test_a_decision_is_searched_for_by_its_number_as_printed(question):
         ("Ai ký thay trong dịp hè?", ("dịp hè",)),
         ("Sở Khoa học", ("Sở Khoa học",)),
         ("Ban Dân tộc, Sở Giáo dục", ("Sở Giáo dục",)),
-        ("ngày 31/2/2024", ("31/2/2024",)),
+        ("ngày 31/2/2024", ("ngày 31/2/2024",)),
         ("tháng 13", ("tháng 13",)),
         ("Ai ký cho Đa", ("Đa",)),
-        ("Ai ký đầu năm", ("đầu",)),
+        ("Ai ký đầu năm", ("đầu năm",)),
         ("Ai ký tháng 3, tháng 5", ("tháng 3 tháng 5",)),
         ("Ai ký từ 1/5/2023 đến 1/3/2023", ("từ 1/5/2023 đến 1/3/2023",)),
-        ("Ai ký tháng 3 cho Ban Dân tộc năm 2023", ("2023",)),
+        ("Ai ký tháng 3 cho Ban Dân tộc năm 2023", ("năm 2023",)),
+        ("Ai ký trước năm 2023", ("trước năm 2023",)),
+        ("Ai ký 3 tháng trước", ("3 tháng trước",)),
+        ("Ai ký, ai trả lại", ("ký",)),
     ],
 )
 def test_no_word_is_dropped_in_silence(question, unknown):
-    idle = ("ai", "đã", "cho", "trong", "năm", "ngày")
-    assert parse_audit_search_query(question, KNOWN, ("unit",), idle, TODAY).unknown == unknown
+    fillers = [("", one) for one in ("ai", "đã", "cho", "trong")]
+    assert parse_search(question, {**KNOWN, FILLER: fillers}, ("unit",), TODAY).list_phrases() == unknown

@@ -9,7 +9,7 @@ import httpx
 import pytest
 from openpyxl import load_workbook
 
-from api.pages.history.questions import TAGS_BY_ACTION
+from api.pages.history.filters import TAGS_BY_ACTION
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Honour
 from suyton.wording import Wording
@@ -62,13 +62,6 @@ async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor)
     assert "Không có kết quả" in page
 
 
-async def test_what_is_not_understood_leads_to_the_search(visitor):
-    await sign_in(visitor, "kiem-toan")
-    url, page = await ask_history(visitor, "chuyện gì thế")
-    assert set(url) == {"question"}
-    assert "Tìm “chuyện gì thế” ở mọi nơi" in page
-
-
 async def test_the_same_rows_are_read_from_either_end(visitor):
     await sign_in(visitor, "kiem-toan")
 
@@ -113,55 +106,14 @@ async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
         assert found.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
 
 
-NOT_UNDERSTOOD = {
-    "ai ký trước tháng 12": "trước",
-    "ai ky sau thang 11": "sau",
-    "ai ký trước ngày 30/12/2026": "trước",
-    "ai ký từ tháng 11 đến tháng 1 năm 2027": "từ tháng 11 đến",
-    "ai ký năm trước": "trước",
-    "ai ký năm nay": "nay",
-    "ai ký từ năm 2023": "từ",
-    "ai ký ngày 1 tháng 12": "1",
-    "Ai ký trong tháng 13 năm 2023?": "13",
-    "Ai sẽ ký cho Ban Dân tộc?": "sẽ",
-    "Hồ sơ nào đang thẩm định?": "đang",
-    "Hồ sơ nào không bị trả lại?": "không",
-    "Hồ sơ nào không quá hạn?": "không",
-    "Ai được phiếu nhiều nhất?": "phiếu",
-    "Who did not sign in 2023?": "not",
-    "Who signed until 2023?": "until",
-}
-
-
-async def test_a_question_with_a_word_that_is_not_understood_gets_filters_and_no_answer(visitor):
-    await sign_in(visitor, "kiem-toan")
-    for question, word in NOT_UNDERSTOOD.items():
-        html = (await visitor.get("/history", params={"q": question}, follow_redirects=True)).text
-        assert f"Chưa hiểu: <q>{word}" in html, question
-        assert not re.search(r'<table|class="(answer|timeline)"|/history\.csv', html), question
-        assert 'name="since"' in html
-        assert "thẩm định, phê duyệt, trả lại, ký hoặc ban hành" in html
-
-
-async def test_the_filters_of_a_declined_question_begin_with_all_that_was_understood(visitor):
-    await sign_in(visitor, "kiem-toan")
-    html = (await visitor.get("/history?q=ai ký cho Ban Dân tộc trước tháng 12", follow_redirects=True)).text
-    assert re.findall(r'value="([^"]+)" selected', html) == ["ban-dan-toc", "signed"]
-    assert 'name="since" value=""' in html, "“before December” is not understood"
-    for question, kept in (
-        ("Ai khen ngợi Ban Dân tộc năm 2023?", {"unit_id": "ban-dan-toc", "year": "2023"}),
-        ("Ai khen ngợi từ 01/12/2023 đến 31/12/2023?", {"since": "2023-12-01", "until": "2023-12-31"}),
-        ("Ai khen ngợi quyết định 01/QĐ-UBND?", {"chain": "decision:d-0"}),
-    ):
-        page = read_page((await visitor.get("/history", params={"q": question}, follow_redirects=True)).text)
-        filters = next(one for one in page.forms if "since" in one.fields).untouched
-        assert {name: values[0] for name, values in filters.items() if values[0]} == kept
-
-
 @pytest.mark.parametrize(
     "question",
     [
         "Who approved Ban Dân tộc in 2023?",
+        "Who approved Ban Dân tộc's flag?",
+        "Who appraised and signed Ban Dân tộc?",
+        "Ai thẩm định và ký Ban Dân tộc?",
+        "Đơn vị nào được tặng cờ thi đua năm 2023?",
         "Ai đã phê duyệt cho Ban Dân tộc năm 2023?",
         "ai duyet ho so cua ban dan toc nam 2023",
         "Ai duyệt quyết định 01/QĐ-UBND?",
@@ -177,22 +129,6 @@ async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_si
     assert re.search(
         rf"10/10 đồng ý.*Người thẩm địnhĐặng Thu Trà{time}.*13/15 đồng ý.*Người kýVi Thị Hoài An[^·]*{time}", page, re.S
     )
-
-
-@pytest.mark.parametrize("question", ["Who appraised and signed Ban Dân tộc?", "Ai thẩm định và ký Ban Dân tộc?"])
-async def test_two_steps_of_an_approval_are_answered_together(visitor, question):
-    await sign_in(visitor, "kiem-toan")
-    answer = await visitor.get("/history", params={"q": question}, follow_redirects=True)
-    assert (answer.url.params.get("about"), answer.url.params.get("unit_id")) == ("approved", "ban-dan-toc")
-
-
-async def test_a_name_that_two_accounts_have_leads_to_a_question_for_each(visitor):
-    await sign_in(visitor, "kiem-toan")
-    declined = await visitor.get("/history", params={"q": "What did Vi Thị Hoài An approve?"}, follow_redirects=True)
-    urls = re.findall(r'href="(/history\?q=[^"]+)"', declined.text)
-    answered = [(await visitor.get(url, follow_redirects=True)).url.params.get("account_id") for url in urls]
-    assert len(answered) == 2
-    assert "pho-chu-tich" in answered
 
 
 async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor):
@@ -221,7 +157,6 @@ async def test_who_voted_is_answered_with_both_votes(visitor, question):
     assert "10/10 đồng ý" in page
     assert "13/15 đồng ý, 2 không bỏ phiếu" in page
     assert "Hội đồng: ai tham gia bỏ phiếu" in page
-    assert "Chưa hiểu" not in page
 
 
 async def test_an_empty_result_is_not_stated_as_a_fact(visitor):
@@ -245,7 +180,6 @@ async def test_who_got_the_most_counts_a_persons_records_together_and_each_award
     for question in ("Ai được khen thưởng nhiều nhất?", "Who got the most?"):
         _, page = await ask_history(visitor, question)
         assert re.search(rf"{NAME}\D+3\s*Vũ Văn Cường\D+2\s*Ban Dân tộc\s*1", page), page
-        assert "Chưa hiểu" not in page
     assert "Vũ Văn Cường" not in (await ask_history(visitor, "Ai được khen nhiều nhất năm 2020?"))[1]
     await sign_in(visitor, "so-van-hoa")
     assert NAME not in (await ask_history(visitor, "Ai được khen thưởng nhiều nhất?"))[1]
@@ -270,33 +204,6 @@ async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, stat
     assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)
 
 
-@pytest.mark.parametrize(
-    ("login", "question", "left_out"),
-    [
-        ("kiem-toan", "Ngoại lệ từ 01/03/2024 đến 31/03/2024", "01/03/2024"),
-        ("kiem-toan", "Ai được khen thưởng nhiều nhất ở Khối thi đua Kinh tế?", "Khối thi đua Kinh tế"),
-        ("kiem-toan", "Ai ký nhiều nhất?", "Ký"),
-        ("kiem-toan", "Dữ liệu của Sở Y tế có bị can thiệp không?", "Sở Y tế"),
-        ("kiem-toan", "Ai ký trên giấy?", "Ký"),
-        ("so-y-te", "Ngoại lệ năm 2023", "Ngoại lệ"),
-    ],
-)
-async def test_a_question_that_no_page_answers_whole_is_declined(visitor, login, question, left_out):
-    await sign_in(visitor, login)
-    _, page = await ask_history(visitor, question)
-    assert left_out in page.partition("không lọc thêm được theo:")[2][:80]
-    assert "Chưa trả lời được" in page
-
-
-@pytest.mark.parametrize(
-    "question",
-    ["Ai được khen thưởng nhiều nhất năm 2023?", "Ngoại lệ của Sở Y tế năm 2023", "Việc nào đã bị rút lại, do ai?"],
-)
-async def test_an_answer_that_uses_the_whole_question_has_no_warning(visitor, question):
-    await sign_in(visitor, "kiem-toan")
-    assert "Chưa trả lời được" not in (await ask_history(visitor, question))[1]
-
-
 async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
     await sign_in(visitor, "ban-dan-toc")
     _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc?")
@@ -309,7 +216,6 @@ async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
     [
         ("Ai bỏ phiếu cho quyết định 01/QĐ-UBND?", "10/10 đồng ý"),
         ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),
-        ("Who got the most votes?", "không lọc thêm được theo: Việc: Bỏ phiếu"),
     ],
 )
 async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer):

@@ -74,8 +74,12 @@ class ExceptionFilter:
     unit_id: str = ""
     """Only this unit's nominations, and their rounds, sittings and decisions."""
     period: ExceptionPeriod = ExceptionPeriod.CALENDAR_YEAR
+    days: tuple[datetime, datetime] | None = None
+    """Only exceptions from the first of these times until before the second, in place of ``period``."""
 
     def compute_time_range(self) -> tuple[datetime, datetime]:
+        if self.days:
+            return self.days
         if self.period is ExceptionPeriod.LAST_TWELVE_MONTHS:
             return self.now - timedelta(days=366), _NEVER
         if self.period is ExceptionPeriod.AWARD_YEAR:  # a school year begins in the year before
@@ -84,6 +88,8 @@ class ExceptionFilter:
 
     @property
     def allowance_years(self) -> range:
+        if self.days:  # an award for one year is proposed in that year or the next
+            return range(self.days[0].year - 1, max(self.days).year + 1)
         first = self.year - 1 if self.period is ExceptionPeriod.LAST_TWELVE_MONTHS else self.year
         return range(first, self.year + 1)
 
@@ -294,6 +300,10 @@ def _list_excess_sources(session: Session, filters: ExceptionFilter) -> list[_So
     outdated = {year: match_outdated_cases(session, year) for year in filters.allowance_years}
     where = [or_(*(match_current_rows(*one) for one in outdated.items()))]
     fresh = [*compute_excesses(session, or_(*outdated.values())).values()]
+    if filters.days:
+        since, before = filters.days
+        where += [ExcessRow.at >= since, ExcessRow.at < before]
+        fresh = [one for one in fresh if since <= one.at < before]
     if filters.unit_id:
         where.append(ExcessRow.unit_id == filters.unit_id)
         fresh = [one for one in fresh if one.unit_id == filters.unit_id]

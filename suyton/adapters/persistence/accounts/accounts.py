@@ -122,11 +122,6 @@ class Accounts(Queries):
 
         return tuple(sorted(held, key=get_sort_key))
 
-    def list_all_chairman_and_vice_ids(self) -> frozenset[str]:
-        """Return the ids of everyone who is or ever was Chairman or vice-chairman."""
-        offices = AppointmentRow.role.in_((Role.CHAIRMAN, Role.VICE_CHAIRMAN))
-        return frozenset(self._list_values(select(AppointmentRow.account_id).where(offices)))
-
     def get_council(self, council_id: str, at: datetime) -> Council:
         """Return the council with the members who hold a seat at ``at``. Raises Unknown."""
         holders = self.list_role_holders({Role.COUNCIL_MEMBER}, council_id, at)

@@ -10,6 +10,7 @@ from sqlalchemy import (
     JSON,
     ColumnElement,
     CompoundSelect,
+    Select,
     Text,
     and_,
     bindparam,
@@ -46,7 +47,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
@@ -106,6 +107,8 @@ class HistoryFilter:
     """Only the current signature of each decision. One on paper counts on the paper's date."""
     signer_id: str = ""
     """Only this person's signatures, whoever entered them; with ``for_another``, also those on their behalf."""
+    person: str = ""
+    """Like ``account_id`` or, with ``signatures``, like ``signer_id``, for all accounts with this name."""
     honoured: str = ""
     """Only acts on the cases of whoever is honoured under this name."""
     award_year: int = 0
@@ -383,6 +386,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
     if filters.signatures or filters.signer_id:
         conditions.extend(_build_signature_conditions(filters))
     else:
+        conditions.extend([EntryRow.account_id.in_(_select_accounts_named(filters.person))] if filters.person else [])
         conditions.extend([EntryRow.at >= filters.since] if filters.since else [])
         conditions.extend([EntryRow.at < filters.before] if filters.before else [])
     visibility = filters.visible_to
@@ -444,10 +448,16 @@ def _match_sitting_and_decision_entries(cases: ColumnElement[bool]) -> ColumnEle
 
 def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
     conditions = [build_current_signature_filter(), *build_signing_period_filter(filters.since, filters.before)]
+    people = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
     if filters.signer_id:
-        people = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
         conditions.append(or_(*(one == filters.signer_id for one in people)))
+    if filters.person:
+        conditions.append(or_(*(one.in_(_select_accounts_named(filters.person)) for one in people)))
     return conditions
+
+
+def _select_accounts_named(name: str) -> Select[tuple[str]]:
+    return select(AccountRow.id).where(AccountRow.name == name)
 
 
 def _build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:

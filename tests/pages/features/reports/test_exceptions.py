@@ -213,8 +213,8 @@ ANSWERS = {
     "Hồ sơ nào chưa đủ căn cứ?": "/exceptions?kind=against_record",
     "Quyết định nào đã được sửa đổi?": "/exceptions?kind=corrected",
     "Năm 2023 có ngoại lệ nào?": "/exceptions?year=2023",
-    "Việc nào bị rút lại ngày 4/3/2026?": "/history?since=2026-03-04&until=2026-03-04&act=undone",
-    "Hồ sơ nào bị trả lại để sửa?": "/history",
+    "Việc nào bị rút lại ngày 4/3/2026?": "/exceptions?kind=undone&since=2026-03-04&until=2026-03-04",
+    "Hồ sơ nào bị trả lại để sửa?": "/history?act=returned",
     "Ai rút hồ sơ?": "/history?act=withdrawn",
     "Ai ký 1?": "/history?about=signed&chain=decision:d-0",
 }
@@ -223,7 +223,7 @@ UNIT_ANSWERS = {"Việc nào bị rút lại?": "/history?act=undone", "Hồ sơ
 
 def split_url(url):
     parts = urlsplit(url)
-    return parts.path, {name: value for name, value in parse_qsl(parts.query) if name != "question"}
+    return parts.path, {name: value for name, value in parse_qsl(parts.query) if name not in {"question", "unused"}}
 
 
 @pytest.mark.parametrize(("login", "answers"), [("kiem-toan", ANSWERS), ("so-y-te", UNIT_ANSWERS)])

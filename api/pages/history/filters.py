@@ -1,0 +1,293 @@
+"""The filters of the history page: its actions, how each filter reads, and the chips that add or remove one."""
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from urllib.parse import urlencode
+
+from api.pages.base.case_titles import CaseTitles
+from api.pages.base.context import PageContext
+from api.pages.base.formatting import Options
+from api.pages.base.forms import parse_year
+from api.services.queries.date_ranges import find_periods
+from api.services.queries.history_search import count_shared_words
+from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.domain.audit_exceptions import list_tags_of_kind
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision import assignment as assigning
+from suyton.domain.decision.signatures import SIGNATURE_TAGS
+from suyton.domain.departures import ExceptionKind
+from suyton.wording import LANGUAGES
+
+SIGNING_ACTIONS = ("signed", "signed_for")
+"""Actions that are attributed to the signer, whoever made the audit entry."""
+_COLLECTIVE_REFUSAL_TAGS = ("bloc:nomination:not_acclaimed", "council:nomination:not_recommended")
+_COLLECTIVE_APPROVAL_TAGS = ("bloc:nomination:acclaimed", "council:nomination:recommended")
+COLLECTIVE_RESULT_TAGS = (*_COLLECTIVE_APPROVAL_TAGS, *_COLLECTIVE_REFUSAL_TAGS)
+_ADOPTED_SCORE_TAGS = ("bloc:score:adopted", "bloc:score:corrected")
+TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
+    **dict.fromkeys(SIGNING_ACTIONS, SIGNATURE_TAGS),
+    "approved": ("standing:nomination:appraised", *_COLLECTIVE_APPROVAL_TAGS, *SIGNATURE_TAGS),
+    "returned": (
+        "bloc:nomination:returned",
+        "standing:nomination:returned",
+        "council:nomination:sent_back",
+        "signer:decision:sent_back",
+    ),
+    "refused": ("standing:nomination:refused", *_COLLECTIVE_REFUSAL_TAGS),
+    "waived": ("standing:lateness:waived",),
+    "cancelled": ("decision:nomination:cancelled", "council:sitting:cancelled"),
+    "awarded": ("decision:nomination:awarded",),
+    "issued": ("clerk:decision:issued", "clerk:decision:issued_on_paper"),
+    "numbered": ("clerk:decision:numbered", "clerk:decision:issued_on_paper"),
+    "proposed": ("unit:nomination:proposed", "unit:nomination:resubmitted"),
+    "withdrawn": ("unit:nomination:withdrawn",),
+    "appraised": ("standing:nomination:appraised",),
+    "voted": ("voter:ballot:cast", "council:opinion:given", *COLLECTIVE_RESULT_TAGS),
+    "scored": ("unit:score:submitted", "bloc:score:cross_checked", *_ADOPTED_SCORE_TAGS),
+    "adopted": _ADOPTED_SCORE_TAGS,
+    "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
+    "undone": list_tags_of_kind(ExceptionKind.UNDONE),
+    "corrected": list_tags_of_kind(ExceptionKind.CORRECTED),
+    "complained": ("unit:complaint:made", "standing:complaint:answered"),
+}
+
+ACTIONS_DONE_BY_UNITS = frozenset({"voted"})
+"""Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
+CASE_TYPES = (
+    "nomination",
+    "round",
+    "ballot",
+    "sitting",
+    "decision",
+    "assignment",
+    "certificate",
+    "subject",
+    "unit",
+    "bloc",
+    "account",
+)
+DATE_PARAMS = ("since", "until", "before")
+CASE_PARAMS = ("unit_id", "honoured", "chain")
+"""The filters that name a nominee or a decision."""
+
+
+def parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
+    """Parse query parameters into a filter, ignoring invalid values; `action` overrides the parameter `act`."""
+    params = ctx.query_params
+    action, unit_id = action or params.get("act", ""), params.get("unit_id", "")
+    by_unit = params.get("act") in ACTIONS_DONE_BY_UNITS
+    account_id, honoured = params.get("account_id", ""), params.get("honoured", "")
+    year = parse_year(params.get("year", ""))
+    since, before = parse_filter_period(params)
+    is_about_cases = bool(honoured or (unit_id and not by_unit))
+    return HistoryFilter(
+        chain=params.get("chain", ""),
+        noun=params.get("noun", ""),
+        unit_id=unit_id if by_unit else "",
+        cases_of=(unit_id, year) if is_about_cases else None,
+        award_year=0 if is_about_cases else year,
+        honoured=honoured,
+        bloc_id=params.get("bloc_id", ""),
+        award_id=params.get("award_id", ""),
+        stage=params.get("stage", ""),
+        account_id="" if action in SIGNING_ACTIONS else account_id,
+        signer_id=account_id if action in SIGNING_ACTIONS else "",
+        person=params.get("person", ""),
+        signatures=action in SIGNING_ACTIONS,
+        role=params.get("role", ""),
+        tag=params.get("tag", ""),
+        tags=TAGS_BY_ACTION.get(action, ()),
+        for_another=action == "signed_for",
+        to_bring=params.get("to_bring", ""),
+        since=since,
+        before=before,
+        visible_to=ctx.visibility,
+    )
+
+
+def map_filter_choices(ctx: PageContext) -> dict[str, Options]:
+    return {
+        "unit_id": ctx.unit_choices,
+        "award_id": ctx.award_choices,
+        "account_id": ctx.person_choices,
+        "role": ctx.build_select_options("role", Role),
+        "act": ctx.build_select_options("deed", TAGS_BY_ACTION),
+        "tag": ctx.build_select_options("tag", ctx.list_vocabulary_codes("tag")),
+        "stage": ctx.build_select_options("stage.office", ctx.list_vocabulary_codes("stage.office")),
+        "noun": ctx.build_select_options("noun", CASE_TYPES),
+        "bloc_id": ctx.bloc_choices,
+    }
+
+
+def describe_filters(ctx: PageContext, params: Mapping[str, str]) -> dict[str, str]:
+    """Put each filter among the query parameters into words, by parameter name."""
+    names = ctx.name_lookup
+    formatters: dict[str, Callable[[str], str]] = {
+        "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).format_case_title(chain),
+        "unit_id": names.get_unit_name,
+        "honoured": str,
+        "bloc_id": names.get_bloc_name,
+        "award_id": lambda award_id: ctx.get_label("award", award_id),
+        "account_id": lambda account_id: names.names_by_account_id.get(account_id, account_id),
+        "person": str,
+        "role": lambda role: ctx.get_label("role", role),
+        "noun": lambda noun: ctx.get_label("noun", noun),
+        "tag": lambda tag: ctx.get_label("tag", tag),
+        "stage": lambda stage: ctx.get_label("stage.office", stage),
+        "act": lambda action: ctx.get_label("deed", action),
+        "about": lambda action: ctx.get_label("deed", action),
+        "to_bring": lambda paper: ctx.get_label("paper", paper),
+        "year": str,
+        **{name: lambda text: _format_filter_time(ctx, text) for name in DATE_PARAMS},
+    }
+    return {
+        name: f"{ctx.get_label('history_field', name)}: {format_value(params[name])}"
+        for name, format_value in formatters.items()
+        if params.get(name)
+    }
+
+
+def _format_filter_time(ctx: PageContext, text: str) -> str:
+    parsed = parse_filter_time(text)
+    if parsed is None:
+        return text
+    return ctx.format_time(parsed) if "T" in text else ctx.format_day(parsed.date())
+
+
+def parse_filter_period(params: Mapping[str, str]) -> tuple[datetime | None, datetime | None]:
+    """Return the time at which the filters' period begins, and the first time after it."""
+    since, until, before = (parse_filter_time(params.get(name, "")) for name in DATE_PARAMS)
+    return since, until + timedelta(days=1) if until else before
+
+
+def parse_filter_time(text: str) -> datetime | None:
+    """Parse a `date` or `datetime-local` value as Vietnam time; return None if invalid."""
+    try:
+        parsed = datetime.fromisoformat(text).replace(tzinfo=HANOI)
+    except ValueError:
+        return None
+    return parsed if date.min.year < parsed.year < date.max.year else None
+
+
+# --- chips ----------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class FilterChip:
+    """A filter's label with the URL that removes or adds the filter."""
+
+    words: str
+    address: str
+    count: int | None = None
+
+
+def list_active_chips(ctx: PageContext) -> Iterator[FilterChip]:
+    """Yield a chip that removes each filter. A period's first and last day are one filter."""
+    params = ctx.query_params
+    described = describe_filters(ctx, params)
+    has_period = described.keys() >= {"since", "until"}
+    for name, words in described.items():
+        if not (has_period and name in {"since", "until"}):
+            yield FilterChip(words, ctx.build_url_with_params(**{name: ""}))
+    if has_period:
+        days = dict.fromkeys(_format_filter_time(ctx, params[name]) for name in ("since", "until"))
+        yield FilterChip(" – ".join(days), ctx.build_url_with_params(since="", until=""))
+
+
+SUGGESTED_PERIODS = ("this_month", "last_month", "this_year", "last_year")
+
+
+def suggest_period_chips(ctx: PageContext) -> Iterator[FilterChip]:
+    chosen = ctx.query_params.get("since"), ctx.query_params.get("until")
+    for name in SUGGESTED_PERIODS:
+        first, last = next(find_periods(name.replace("_", " "), ctx.today)).span
+        if chosen != (first.isoformat(), last.isoformat()):
+            address = ctx.build_url_with_params(since=first, until=last, before="")
+            yield FilterChip(ctx.get_label("history_period", name), address)
+
+
+def find_whole_year(params: Mapping[str, str]) -> str:
+    """Return the year if the filters' period is exactly one calendar year; else ""."""
+    year = params.get("since", "")[:4]
+    return year if (params.get("since"), params.get("until")) == (f"{year}-01-01", f"{year}-12-31") else ""
+
+
+MAX_SIMILAR_CHIPS = 4
+
+
+@dataclass(frozen=True)
+class _FilterMatch:
+    shared_words: int
+    param: str
+    value: str
+    label: str
+
+    def get_sort_key(self) -> tuple[int, bool, int, str]:
+        """Prefer more shared words, then a kind of entry, then a shorter label."""
+        return -self.shared_words, self.param != "tag", len(self.label), self.label
+
+
+def suggest_chips_for_unused_words(ctx: PageContext) -> list[FilterChip]:
+    """Suggest the filters whose names share the most with the search's unused words."""
+    params, phrases = ctx.query_params, ctx.unused_search_words
+    if not phrases or params.keys() & {"about", "why"}:
+        return []
+    matches = sorted(_match_filters_to_words(ctx, phrases), key=_FilterMatch.get_sort_key)
+    best = [
+        FilterChip(one.label, ctx.build_url_with_params(**{one.param: one.value, "noun": ""}))
+        for one in matches
+        if (one.shared_words, one.param) == (matches[0].shared_words, matches[0].param)
+    ]
+    if not describe_filters(ctx, params) or not phrases[-1].islower():  # perhaps a name or a number
+        everywhere = ctx.say("page.history.search_all", text=phrases[-1])
+        return [*best[:MAX_SIMILAR_CHIPS], FilterChip(everywhere, f"/search?{urlencode({'q': phrases[-1]})}")]
+    return best[:MAX_SIMILAR_CHIPS]
+
+
+def _match_filters_to_words(ctx: PageContext, phrases: list[str]) -> Iterator[_FilterMatch]:
+    """Yield each filter whose label, in any language, has the words."""
+    people = set(ctx.container.database.accounts.list_names_by_id().values())
+    choices = map_filter_choices(ctx) | {"person": [(one, one) for one in people]}
+    if tags := TAGS_BY_ACTION.get(ctx.query_params.get("act", "")):
+        choices["tag"] = ctx.build_select_options("tag", tags)
+    for name in {"tag", "role", "unit_id", "person"} - ctx.query_params.keys():
+        for value, label in choices[name]:
+            translations = (ctx.container.wording.get_label(one, name, value) for one in LANGUAGES)
+            labels = translations if name in {"tag", "role"} else [label]
+            if shared := max(count_shared_words(one, phrases) for one in labels):
+                yield _FilterMatch(shared, name, value, label)
+
+
+SUGGESTED_ACTIONS = ("awarded", "signed", "returned", "refused", "waived", "cancelled")
+
+
+def suggest_action_chips(ctx: PageContext) -> tuple[FilterChip, ...]:
+    """Suggest actions to filter by, with entry counts where the query is cheap."""
+    params, queries = ctx.query_params, ctx.container.case_queries
+    if params.get("act") == "returned" and not params.get("to_bring"):
+        papers = queries.count_returns_by_missing_paper(parse_audit_filter(ctx)).most_common()
+        return tuple(
+            FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one), count)
+            for one, count in papers
+        )
+    if params.get("act") or params.get("tag"):
+        return ()
+    is_narrow = any(params.get(name) for name in (*CASE_PARAMS, "account_id", "person"))
+    tags = queries.count_entries_by_tag(parse_audit_filter(ctx)) if is_narrow else None
+    signed = queries.count_entries_by_tag(parse_audit_filter(ctx, "signed")) if is_narrow else None
+    return tuple(
+        FilterChip(
+            ctx.get_label("deed", action),
+            ctx.build_url_with_params(act=action, about=""),
+            _count_entries_of_action(action, signed if action in SIGNING_ACTIONS else tags),
+        )
+        for action in SUGGESTED_ACTIONS
+    )
+
+
+def _count_entries_of_action(action: str, tag_counts: Mapping[tuple[str, bool], int] | None) -> int | None:
+    if tag_counts is None:
+        return None
+    return sum(count for (tag, _), count in tag_counts.items() if tag in TAGS_BY_ACTION[action])

@@ -1,0 +1,155 @@
+"""The history's box shows results for what it understood, and names the words that it did not use."""
+
+import re
+from html import unescape
+from urllib.parse import parse_qsl
+
+import pytest
+
+from tests.pages.page_reading import read_page
+from tests.pages.signing_in import sign_in
+
+pytestmark = pytest.mark.slow
+
+
+async def search(visitor, text):
+    return await visitor.get("/history", params={"q": text}, follow_redirects=True)
+
+
+def read_filters(response):
+    return {name: value for name, value in response.url.params.items() if name not in {"question", "unused"}}
+
+
+def read_unused_words(response):
+    return re.findall("<q>(.*?)</q>", response.text.partition('id="unused"')[2].partition("</p>")[0])
+
+
+def find_link(response, words):
+    return unescape(re.search(rf'<a href="([^"]+)"[^>]*>{words}\b', response.text)[1])
+
+
+@pytest.mark.parametrize(
+    ("text", "path", "filters", "unused"),
+    [
+        (
+            "Ai khen ngợi nồng nhiệt Ban Dân tộc năm 2023?",
+            "/history",
+            "unit_id=ban-dan-toc&year=2023",
+            ["ngợi nồng nhiệt"],
+        ),
+        ("Ai ký cho Nguyễn Văn Bình?", "/history", "act=signed", ["Nguyễn Văn Bình"]),
+        ("Ai ký từ năm 2023?", "/history", "act=signed", ["từ năm 2023"]),
+        ("Show signatures by month", "/history", "act=signed", ["month"]),
+        ("Ai ký nhiều nhất?", "/history", "act=signed", ["nhiều nhất"]),
+        ("Ai ký cho Khối thi đua Kinh tế?", "/history", "act=signed", ["Khối thi đua Kinh tế"]),
+        ("Who signed decision 987/QĐ-UBND?", "/history", "act=signed", ["987/QĐ-UBND"]),
+        ("Was a decision signed without a scan?", "/history", "act=signed", ["without", "scan"]),
+        ("Sở Y tế không bị trả lại năm 2023", "/history", "unit_id=so-y-te&year=2023", ["không", "trả lại"]),
+        ("Thư ký đã làm gì?", "/history", "", ["Thư ký"]),
+        ("Dữ liệu của Sở Y tế có bị can thiệp không?", "/history", "ask=altered", ["Sở Y tế"]),
+        ("Ai ký trên giấy?", "/exceptions", "kind=on_paper", ["ký"]),
+        ("Which cases are still open at noon?", "/nominations", "only=open", ["noon"]),
+        ("How much prize money was paid in 2023?", "/statistics", "year=2023", []),
+        ("Có hồ sơ nào bị trả lại không, vì sao?", "/history", "act=returned", []),
+        ("Were any scores changed?", "/history", "act=adopted", []),
+        ("When was decision No. 01/QĐ-UBND issued?", "/history", "chain=decision:d-0&about=issued", []),
+    ],
+)
+async def test_a_search_shows_its_results_under_the_words_that_it_did_not_use(visitor, text, path, filters, unused):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, text)
+    assert (found.url.path, read_filters(found), read_unused_words(found)) == (path, dict(parse_qsl(filters)), unused)
+
+
+async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
+    await sign_in(visitor, "kiem-toan")
+    assert 'class="answer"' in (await search(visitor, "Ai ký năm 2023?")).text
+    found = await search(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
+    assert 'class="answer"' not in found.text
+    assert "Quyết định 01/QĐ-UBND" in found.text
+    assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
+
+
+async def test_each_filter_of_a_search_can_be_removed(visitor):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
+    remaining = [
+        set(dict(parse_qsl(find_link(found, words).partition("?")[2])))
+        for words in ("Đơn vị: Ban Dân tộc", "Việc: Ký", "01/03/2023 – 31/05/2023")
+    ]
+    assert remaining == [{"about", "since", "until"}, {"unit_id", "since", "until"}, {"unit_id", "about"}]
+
+
+@pytest.mark.parametrize(
+    ("vietnamese", "english"),
+    [("Năm nay", "this year"), ("Năm ngoái", "last year"), ("Tháng này", "this month"), ("Tháng trước", "last month")],
+)
+async def test_a_recent_period_is_the_same_filter_in_both_languages_and_by_one_click(visitor, vietnamese, english):
+    await sign_in(visitor, "kiem-toan")
+    clicked = await visitor.get(find_link(await visitor.get("/history?act=signed"), vietnamese))
+    assert read_filters(clicked).keys() == {"act", "since", "until"}
+    for text in (f"{vietnamese} ai ký?", f"Who signed {english}?"):
+        assert read_filters(await search(visitor, text)) == read_filters(clicked)
+
+
+async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(visitor):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
+    assert "Quyết định 01/QĐ-UBND" not in found.text
+    assert "Quyết định 01/QĐ-UBND" in (await visitor.get(find_link(found, "Xem hồ sơ xét cho năm 2023"))).text
+
+
+@pytest.mark.parametrize(
+    ("text", "negated", "opposite"),
+    [
+        ("Hồ sơ nào không bị trả lại năm 2023?", "không bị trả lại", "/history?year=2023&act=returned"),
+        ("Who didn't sign in 2023?", "not sign", "/history?year=2023&act=signed"),
+        ("Which units got no award in 2023?", "no award", "/history?year=2023&act=awarded"),
+        ("Năm 2023 hồ sơ nào không quá hạn?", "không quá hạn", "/exceptions?kind=late&year=2023"),
+        ("All cases of 2023 except Sở Y tế", "except Sở Y tế", "/history?unit_id=so-y-te&year=2023"),
+    ],
+)
+async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_ways_on(visitor, text, negated, opposite):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, text)
+    assert f"không tìm được theo “{negated}”" in found.text
+    assert "<table" not in found.text
+    assert (find_link(found, "Tìm điều ngược lại"), find_link(found, "Xem các hồ sơ")) == (
+        opposite,
+        "/nominations?year=2023",
+    )
+
+
+@pytest.mark.parametrize(
+    "text", ["Why didn't Sở Y tế get an award in 2023?", "Vì sao Sở Y tế không được khen năm 2023?"]
+)
+async def test_why_leads_to_the_explanation_of_the_named_case(visitor, text):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, text)
+    case = find_link(found, "Sở Y tế: ?\\w+")
+    explanation = re.search(r'id="why">.*?<li>(.*?)</li>', (await visitor.get(f"{case}/history")).text, re.S)[1]
+    assert explanation in found.text
+    assert explanation not in (await search(visitor, "Sở Y tế 2023")).text
+    assert read_unused_words(found) == []
+
+
+@pytest.mark.parametrize("text", ["What did Vi Thị Hoài An sign?", "Vi Thị Hoài An đã làm gì?"])
+async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, text):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, text)
+    assert (read_filters(found)["person"], read_unused_words(found)) == ("Vi Thị Hoài An", [])
+    assert "Quyết định 01/QĐ-UBND" in found.text
+    assert "Đặng Thu Trà" not in read_page(found.text.partition("<table")[2]).words
+
+
+async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):
+    await sign_in(visitor, "kiem-toan")
+    found = await search(visitor, "Which nominations were rejected by the council?")
+    narrowed = await visitor.get(find_link(found, "Hội đồng không đề nghị khen thưởng"))
+    assert read_filters(narrowed) == {"act": "refused", "tag": "council:nomination:not_recommended"}
+
+
+async def test_the_address_of_a_question_that_was_once_declined_now_searches(visitor):
+    await sign_in(visitor, "kiem-toan")
+    found = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)
+    assert (read_filters(found), read_unused_words(found)) == ({"act": "signed"}, ["vội"])
