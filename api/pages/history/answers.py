@@ -14,7 +14,8 @@ from suyton.domain.audit import SealedEntry, Verification
 from suyton.domain.nomination.explanation import Explanation
 from suyton.domain.nomination.summary import CaseSummary
 
-_FILTERS_OF_ENTRIES = frozenset({"account_id", "person", "role", "since", "until", "before", "tag", "stage", "noun"})
+_FILTERS_OF_PEOPLE = frozenset({"account_id", "person", "role"})
+_FILTERS_OF_ENTRIES = frozenset({*_FILTERS_OF_PEOPLE, "since", "until", "before", "tag", "stage", "noun"})
 """Filters that a summary cannot apply. With one of them, the audit entries say who approved."""
 CASES_SHOWN = 5
 RANKS_SHOWN = 10
@@ -54,6 +55,8 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
     ids = _list_nominations_of_decision(ctx, params.get("chain", ""), params.get("about", ""))
     is_named, has_entry_filter = bool(ids or unit_id or name), bool(params.keys() & _FILTERS_OF_ENTRIES)
     if action not in {"approved", "awarded"} and (action or not is_named):
+        return None
+    if not is_named and params.keys() & _FILTERS_OF_PEOPLE:  # a summary would also show what others did
         return None
     if action or has_entry_filter:
         listed = (one.entry.chain.partition(":") for one in entries)

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from api.pages.base.context import PageContext
 from api.pages.history.answers import Topic
 from api.pages.history.filters import CASE_PARAMS, SIGNING_ACTIONS, TAGS_BY_ACTION, find_whole_year
-from api.services.queries.history_search import FILLER, UNKNOWN, Names, ParsedSearch, parse_search
+from api.services.queries.history_search import FILLER, UNKNOWN, Names, ParsedSearch, extract_first_year, parse_search
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.text.short_forms import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES, Language
@@ -181,7 +181,7 @@ def _replace_number_with_decision(ctx: PageContext, values: Mapping[str, str]) -
     terms = dict(values)
     if "number" not in terms:
         return terms
-    year = int(terms.get("period", "").partition("-")[0].strip("/") or terms.get("year", 0))
+    year = extract_first_year(terms.get("period") or terms.get("year", ""))
     match ctx.container.case_queries.find_decisions_by_number(terms["number"], ctx.visibility, year):
         case [decision]:
             _take(terms, "number", "year", "period")

@@ -6,7 +6,6 @@ from urllib.parse import parse_qsl
 
 import pytest
 
-from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -139,7 +138,7 @@ async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, te
     found = await search(visitor, text)
     assert (read_filters(found)["person"], read_unused_words(found)) == ("Vi Thị Hoài An", [])
     assert "Quyết định 01/QĐ-UBND" in found.text
-    assert "Đặng Thu Trà" not in read_page(found.text.partition("<table")[2]).words
+    assert "Đặng Thu Trà" not in found.text.partition("<table")[2]
 
 
 async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):

@@ -456,7 +456,7 @@ def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bo
     return conditions
 
 
-def _select_accounts_named(name: str) -> Select[tuple[str]]:
+def _select_accounts_named(name: str) -> Select[str]:
     return select(AccountRow.id).where(AccountRow.name == name)
 
 

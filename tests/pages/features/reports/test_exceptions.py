@@ -233,6 +233,16 @@ async def test_a_question_leads_to_the_page_that_answers_it(visitor, login, answ
     assert {one: split_url(url) for one, url in found.items()} == {one: split_url(url) for one, url in answers.items()}
 
 
+async def test_a_period_lists_only_the_exceptions_of_its_days(visitor):
+    await sign_in(visitor, "kiem-toan")
+    page = await open_page(
+        visitor, "/exceptions", {"kind": "undone", "since": f"{YEAR}-03-04", "until": f"{YEAR}-03-05"}
+    )
+    assert f"Ngoại lệ từ 04/03/{YEAR} đến 05/03/{YEAR}" in page.words
+    assert "Bấm nhầm" in page.words
+    assert f"06/03/{YEAR}" not in page.words
+
+
 async def test_an_english_question_is_understood_on_a_vietnamese_page(visitor):
     await sign_in(visitor, "kiem-toan")
     assert (await visitor.get("/history?q=what+was+late")).headers["location"].startswith("/exceptions?kind=late")
