@@ -28,7 +28,7 @@ _ACTIONS_ON_DECISIONS = frozenset({*SIGNING_ACTIONS, "issued", "numbered"})
 
 
 @dataclass(frozen=True)
-class Search:
+class ResolvedSearch:
     url: str
     """The page with the results, whose query also has the search and its unused words."""
     is_understood: bool
@@ -43,7 +43,7 @@ class DeclinedSearch:
     nominations_url: str
 
 
-def resolve_search(ctx: PageContext, text: str) -> Search | DeclinedSearch:
+def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSearch:
     """Find the page for a search.
 
     A negated term is left out if the search names a case, whose summary is true either way. Otherwise the search
@@ -64,7 +64,7 @@ def resolve_search(ctx: PageContext, text: str) -> Search | DeclinedSearch:
     path, params = _choose_page(ctx, terms)
     unused = {UNKNOWN, negated, *following[:1], *terms.keys() - {AWARD_WORD, "why"}}
     search = {"question": text, "unused": ", ".join(parsed.list_phrases(unused))}
-    return Search(_build_url(path, params | search), is_understood=bool(params) or path != "/history")
+    return ResolvedSearch(_build_url(path, params | search), is_understood=bool(params) or path != "/history")
 
 
 def _asks_why_of_case(terms: Terms) -> bool:

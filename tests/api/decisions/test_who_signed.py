@@ -84,7 +84,7 @@ async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(anonymous_c
         assert answer.startswith(f"{SIGNER} ký"), question
         assert f"thay mặt {CHAIRMAN}" in answer
         assert f". Người ghi: {clerk}." in answer
-        assert "Chưa hiểu" not in page
+        assert "không lọc theo" not in page
     assert (await ask(anonymous_client, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
     issued, _ = await ask(anonymous_client, f"Ai ban hành {number}?")
     assert issued.startswith(f"{clerk} ban hành")
@@ -205,4 +205,5 @@ async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(anonymous_
     sent = await anonymous_client.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
     assert "honoured" not in sent.headers["location"]
     page = await open_page(anonymous_client, "/history", {"honoured": "Triệu Mùi Pham"})
-    assert "Không có kết quả" in page.text
+    assert "Không có hồ sơ nào" in page.text
+    assert "/QĐ-UBND" not in page.text

@@ -59,7 +59,8 @@ async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor)
     assert "Vi Thị Hoài An ký" in page
     assert "Phiên họp Hội đồng" not in page
     _, page = await ask_history(visitor, "Sở Tài chính năm 2024")
-    assert "Không có kết quả" in page
+    assert "Không có hồ sơ nào" in page
+    assert "khớp mã kiểm tra" not in page
 
 
 async def test_the_same_rows_are_read_from_either_end(visitor):
