@@ -63,6 +63,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         figures=figures,
         total=sum(one.cases for one in figures.honoured),
         prize_total=ctx.container.case_queries.sum_prizes(replace(filters, stages=HONOURED_STAGES, is_credited=True)),
+        is_narrowed=_has_filters_besides(ctx, "year", "on"),
         years=_list_years_on_axis(ctx, figures),
         shades=shades,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
@@ -78,6 +79,10 @@ def show_statistics(ctx: SignedIn) -> Response:
     )
 
 
+def _has_filters_besides(ctx: PageContext, *names: str) -> bool:
+    return any(value for name, value in ctx.query_params.items() if name not in {*names, *TRANSIENT_PARAMS})
+
+
 def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
     """List every year from the first award to the year under review, also those without awards."""
     last = max((*figures.years, min(ctx.year, (ctx.on or ctx.today).year)))
@@ -87,7 +92,7 @@ def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
     """Count the year's imported awards; empty if the page is filtered by anything other than year and unit."""
     params = ctx.query_params
-    if any(params[name] for name in params if name not in {"year", "unit_id", *TRANSIENT_PARAMS}):
+    if _has_filters_besides(ctx, "year", "unit_id"):
         return {}
     year = parse_year(params.get("year", "")) or default_year
     return ctx.container.database.history_imports.count_imported_awards(year, ctx.visibility, params.get("unit_id", ""))

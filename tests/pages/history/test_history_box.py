@@ -69,6 +69,11 @@ async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
 
 
+async def test_the_statistics_do_not_take_the_search_for_a_filter(visitor):
+    await sign_in(visitor, "kiem-toan")
+    assert "Toàn tỉnh, tính đến" in (await search(visitor, "Tiền thưởng năm 2023")).text
+
+
 async def test_each_filter_of_a_search_can_be_removed(visitor):
     await sign_in(visitor, "kiem-toan")
     found = await search(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
