@@ -26,8 +26,8 @@ function step(by) {
 }
 
 function tickAll() {
-  const present = [...document.querySelectorAll(".attendance .roll-call input")];
-  const boxes = present.length ? present : rows().map(tickOf).filter((box) => box && !box.disabled);
+  const ofForm = [...document.querySelectorAll(".attendance .roll-call input, input[data-declared]")];
+  const boxes = ofForm.length ? ofForm : rows().map(tickOf).filter((box) => box && !box.disabled);
   const on = boxes.some((box) => !box.checked);
   for (const box of boxes) if (box.checked !== on) box.click();
 }

@@ -41,9 +41,8 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_
     (health,) = [line for line in lines if line.startswith("✓ Sở Y tế")]
     assert {
         "vi": "8 đồng ý + 1 không đồng ý + 0 không có ý kiến + 1 không bỏ phiếu = 10. "
-        "Cần ít nhất 4/5 của 10, tức 8 phiếu đồng ý. Kết quả: Đạt.",
-        "en": "8 yes + 1 no + 0 abstaining + 1 not cast = 10. "
-        "Needed: at least 4/5 of 10, which is 8 yes-votes. Result: Chosen.",
+        "Cần 8 trong 10 phiếu (ít nhất 4/5). Kết quả: Đạt.",
+        "en": "8 yes + 1 no + 0 abstaining + 1 not cast = 10. Needs 8 of 10 (at least 4/5). Result: Chosen.",
     }[language] in health
 
 

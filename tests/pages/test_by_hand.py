@@ -52,7 +52,7 @@ async def propose(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.follow("Đề nghị khen thưởng")
-        await unit.page.get_by_role("button", name="Bằng khen").click()
+        await unit.page.get_by_text("Đổi hình thức").click()
         await unit.page.get_by_role("button", name="Cờ thi đua").click()
         await expect(unit.page.get_by_role("heading", name="Cờ thi đua", level=1)).to_be_visible()
         papers = {
@@ -221,4 +221,4 @@ async def check_unit_sees_award(browser: Browser, site: str) -> None:
         await unit.open("/notices")
         await unit.assert_sees("Thanh tra tỉnh được tặng Cờ thi đua của Ủy ban nhân dân tỉnh")
         await unit.open("/tasks")
-        await unit.assert_sees("Đã xử lý xong mọi việc.")
+        await unit.assert_sees("Không có việc nào đang chờ.")

@@ -86,7 +86,8 @@ async def propose(unit, name):
     """Nominate a person for a movement, filling in only what is in sight, and return the case's id."""
     await unit.click()
     await unit.page.locator("[name=subject_kind][value=individual]").check()
-    await unit.page.locator(f'[name=occasion][value="movement:{YEAR}"]').check()
+    await unit.page.locator("[name=occasion][value=movement]").check()
+    await unit.page.select_option("[name=year]", str(YEAR))
     await unit.fill(subject_name=name)
     await unit.click()
     await unit.click(f'#fitting a[href*="award_id={MERIT}"]')

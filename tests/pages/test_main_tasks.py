@@ -114,7 +114,7 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
         for paper in await unit.page.locator('main input[type="file"]').all():
             await paper.set_input_files(pdf("giay-to.pdf"))
         await mouse.button("Xem lại và gửi")
-        await unit.assert_sees("Cờ thi đua của Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
+        await unit.assert_sees("Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
         await mouse.button("Gửi đề nghị")
         receipt = unit.page.locator(".note.done")
         assert "Đã gửi đến Khối thi đua Kinh tế." in await receipt.inner_text()

@@ -38,7 +38,7 @@ TAKEN = (
     (
         "proposal",
         "so-giao-duc",
-        "/proposals?subject_kind=individual&subject_name=Lý Thị Lan&occasion=merit:{year}",
+        "/proposals?subject_kind=individual&subject_name=Lý Thị Lan&occasion=merit&year={year}",
         SCREEN,
     ),
     ("ballot", "uy-vien-01", "a[href^='/ballots/']", PHONE),

@@ -195,7 +195,7 @@ def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, fit: Se
             "to_bring": ctx.build_select_options("paper", COMMON_PAPER_KINDS),
             "agency_id": list_agency_options(ctx) if act == "consult" else [],
         },
-        required={"remark": is_override, "reason": False},
+        required={"remark": False, "reason": False},
         papers=papers,
         defaults={"consultation_id": agency_id},
         hidden=[hidden.get(act, "")],

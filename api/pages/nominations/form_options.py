@@ -33,10 +33,9 @@ def _build_appraisal_form_options(
         return FormOptions(papers=papers, phrases={"remark": suggested_remarks})
     if not case.has_unproven_conditions:  # only a namesake leaves the verdict open
         return FormOptions(papers=papers, required={"remark": True})
-    may_pass = case.rulebook.unproven is Unproven.NOTE
-    may_prove = bool(case.facts_to_settle or case.facts_to_confirm)
-    lead = [ctx.say("page.eligibility.open_unless_proven" if may_prove else "page.eligibility.open")]
-    return FormOptions(papers=papers, lead=lead if may_pass else [], required={"remark": may_pass and not may_prove})
+    if case.is_remark_up_to_ticks or case.rulebook.unproven is not Unproven.NOTE:
+        return FormOptions(papers=papers)
+    return FormOptions(papers=papers, lead=[ctx.say("page.eligibility.open")], required={"remark": True})
 
 
 def build_act_form_options(

@@ -7,7 +7,9 @@ from functools import partial
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext
+from api.pages.base.formatting import Options
 from api.pages.base.forms import find_choice
+from api.pages.base.grouping import group_by
 from api.services.queries.award_suggestions import AwardSuggestion, list_award_suggestions
 from api.services.queries.finding_text import format_finding, format_what_would_change_finding
 from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind
@@ -63,14 +65,11 @@ def render_proposal_start(
         return ctx.render_page("nomination/openings.html", openings=openings)
     params = ctx.query_params
     unit_id = params["unit_id"] if params.get("unit_id") in unit_ids else unit_ids[0]
-    occasions = {f"{one.kind}:{one.year}": one for one in openings if one.unit_id == unit_id}
-    occasions = dict(
-        sorted(
-            occasions.items(),
-            key=lambda item: (list(CommendationKind).index(item[1].kind), item[1].year != ctx.year, item[0]),
-        )
-    )
-    chosen = occasions.get(params.get("occasion", ""))
+    own = [one for one in openings if one.unit_id == unit_id]
+    kind, _, year = params.get("occasion", "").partition(":")  # links of earlier releases have `merit:2026`
+    year = year or params.get("year") or str(ctx.year)
+    of_kind = {str(one.year): one for one in own if one.kind == kind}
+    chosen = of_kind.get(year)
     nominee = _find_nominee(ctx, unit_id) if chosen else None
     is_answered = nominee and (not nominee.namesakes or params.get("same_as") == nominee.id)
     return ctx.render_page(
@@ -80,7 +79,11 @@ def render_proposal_start(
         units=ctx.name_lookup.list_unit_options(unit_ids),
         subject_kinds=sorted(SubjectKind, key=lambda kind: kind is not SubjectKind.INDIVIDUAL),
         people=ctx.container.database.subject_records.subjects_of(unit_id)[1:],
-        occasions=[(value, _format_occasion(ctx, one)) for value, one in occasions.items()],
+        occasions=[kind for kind in CommendationKind if any(one.kind is kind for one in own)],
+        occasion=kind,
+        years=_list_year_options(ctx, own),
+        year=year,
+        other_years=[] if chosen else sorted(of_kind),
         nominee=nominee,
         build_form_url=build_form_url,
         format_year=partial(format_opening_year, ctx),
@@ -104,8 +107,12 @@ def format_opening_year(ctx: PageContext, opening: AwardOpening) -> str:
     return ctx.format_award_year(opening.year, rulebook.counts_school_years(opening.kind, unit_kind))
 
 
-def _format_occasion(ctx: PageContext, opening: AwardOpening) -> str:
-    return f"{ctx.get_label('occasion', opening.kind)}, {format_opening_year(ctx, opening)}"
+def _list_year_options(ctx: PageContext, openings: Sequence[AwardOpening]) -> Options:
+    """List the open years, latest first. A school's year has two names, since only its yearly work is by school year."""
+    by_year = group_by(sorted(openings, key=lambda one: -one.year), lambda one: str(one.year))
+    return [
+        (year, " / ".join(sorted({format_opening_year(ctx, one) for one in same}))) for year, same in by_year.items()
+    ]
 
 
 def _find_nominee(ctx: PageContext, unit_id: str) -> Nominee:

@@ -57,7 +57,7 @@ from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import INITIATIVE_SCOPES, RatingLevel
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.rulebook import AwardRule, CandidateRule
 from suyton.domain.rules.terms import CommendationKind, Measure, Occupation
 from suyton.papers.merits import format_movement_summary
 
@@ -118,9 +118,10 @@ def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", aw
 
 
 def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
-    """Return the first award that the unit is not yet proposed for, or else the first of all."""
+    """Return an award that the unit is not yet proposed for, if possible one that is not only for the top scorer."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
-    ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
+    rules = sorted(opening.awards, key=lambda rule: rule.candidates is CandidateRule.TOP_SCORER)
+    ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in rules}
     existing = ctx.container.case_queries.find_current_nominations(ids)
     unproposed = (award for case, award in ids.items() if case not in existing)
     return next(unproposed, opening.awards[0].id)

@@ -72,7 +72,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.terms import Station, Unproven
 from suyton.domain.sitting.minutes import MinutesData, RoundMinutes, build_round_minutes, build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import COUNTED_STAGES
@@ -309,6 +309,13 @@ class NominationView:
         return bool(self._judgement and list_unproven_conditions(self._judgement.verdict))
 
     @property
+    def is_remark_up_to_ticks(self) -> bool:
+        """Whether a pass needs a remark only if the appraisal form leaves a condition unproven."""
+        is_open = self.eligibility is not None and self.eligibility.answer is Answer.CANNOT_TELL
+        may_pass = is_open and self.has_unproven_conditions and self.rulebook.unproven is Unproven.NOTE
+        return may_pass and bool(self.facts_to_settle or self.facts_to_confirm)
+
+    @property
     def findings_to_settle_on_record(self) -> list[FindingShown]:
         """The unproven conditions that have no field in the appraisal form and need facts on the nominee's record."""
         return [
@@ -437,7 +444,7 @@ class NominationView:
     def bloc_and_council_votes(self) -> list["BodyVote"]:
         found = [self._build_bloc_vote(self.bloc_round)] if self.bloc_round else []
         if self.nomination.review_body:
-            found.append(self._build_council_vote())
+            found.append(self._build_council_vote(self.nomination.review_body))
         return found
 
     def _build_bloc_vote(self, round_: BlocRound) -> "BodyVote":
@@ -446,6 +453,7 @@ class NominationView:
         is_open = round_.stage is RoundStage.BALLOTING and is_on_latest
         minutes = build_round_minutes(round_, find_rulebook(self._ctx.container.rulebooks, round_))
         return BodyVote(
+            station=Station.BLOC,
             body=round_.bloc_name,
             is_secret=self.award_rule.bloc_ballot.secret,
             is_open=is_open,
@@ -454,15 +462,16 @@ class NominationView:
             counted=None if is_open else self._find_vote_totals(round_.chain, minutes),
         )
 
-    def _build_council_vote(self) -> "BodyVote":
+    def _build_council_vote(self, station: Station) -> "BodyVote":
         is_secret, sitting = self.award_rule.council_ballot.secret, self.sitting
         if sitting is None:
-            body = self._ctx.get_label("station", self.nomination.review_body)
-            return BodyVote(body=body, is_secret=is_secret, is_hidden=not self.is_central)
+            body = self._ctx.get_label("station", station)
+            return BodyVote(station=station, body=body, is_secret=is_secret, is_hidden=not self.is_central)
         is_counted = sitting.stage in COUNTED_STAGES
         revoted = {one.nomination_id for one in sitting.second.slate} if sitting.second else set()
         is_first_count = bool(sitting.paper_counts) and self.nomination.id not in revoted
         return BodyVote(
+            station=station,
             body=sitting.council_name,
             is_secret=is_secret,
             meets_at=sitting.meets_at,
@@ -504,6 +513,7 @@ class VoteTotals:
 
 @dataclass(frozen=True, kw_only=True)
 class BodyVote:
+    station: Station
     body: str
     is_secret: bool
     meets_at: datetime | None = None

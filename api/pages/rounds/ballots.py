@@ -1,6 +1,6 @@
 """Ballot pages: the voting paper, the turnout, the count and the voter's receipts."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
@@ -16,13 +16,13 @@ from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
 from api.pages.base.forms import CHOICE_FIELD_PREFIX, AnyReceipt, Form, FormError, FormErrors
 from api.services.queries.ways_back import has_ballot_opening_been_used
+from api.services.shared_rules import load_sitting_rulebook
 from api.services.visibility import get_visible_ballot, list_vote_receipts
 from api.web.routing import SnapshotRoute
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.case_queries import BallotView, CaseQueries
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
-    Ballot,
     BallotPaperSection,
     BallotStage,
     Candidate,
@@ -51,7 +51,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
-from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
+from suyton.domain.sitting.vote_entitlement import leaves_out_silent_members, list_seats_owing_opinion
 from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
 
 
@@ -111,6 +111,8 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
     """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
     view = _get_visible_ballot(ctx, ballot_id)
     ballot, voter = view.ballot, _find_own_pending_roll_entry(ctx, view)
+    case_type, _, owner_id = ballot.owner.partition(":")
+    sitting = ctx.container.case_queries.get_sitting(owner_id) if case_type == "sitting" else None
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
@@ -126,7 +128,8 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
             voter=voter,
             own=list_recused_nominations(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
-            numbers=_get_candidate_numbers(ctx.container.case_queries, ballot),
+            numbers=sitting.numbers if sitting else {one.nomination_id: n for n, one in enumerate(ballot.slate, 1)},
+            may_need_fewer=sitting is not None and may_need_fewer_votes(ctx, sitting),
         )
     entries = ctx.container.case_queries.list_chain_entries(f"ballot:{ballot_id}")
     return ctx.render_page(
@@ -136,7 +139,7 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
         ties_by_scores=[*ties.list_ties_settled_by_scores(view.tally, ballot.rules)] if view.tally else [],
         entries=entries,
-        opinions_due_at=_find_opinion_deadline(ctx.container.case_queries, ballot),
+        opinions_due_at=_find_opinion_deadline(sitting) if sitting else None,
         receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
     )
 
@@ -145,21 +148,14 @@ def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
     return get_visible_ballot(ctx.container.case_queries, ctx.visibility, ballot_id)
 
 
-def _find_opinion_deadline(queries: CaseQueries, ballot: Ballot) -> datetime | None:
+def _find_opinion_deadline(sitting: Sitting) -> datetime | None:
     """Return the time until which a sitting's count waits for written opinions; None if it awaits none."""
-    case_type, _, owner_id = ballot.owner.partition(":")
-    if case_type != "sitting":
-        return None
-    sitting = queries.get_sitting(owner_id)
     return sitting.closes_at if sitting.stage is SittingStage.VOTING and list_seats_owing_opinion(sitting) else None
 
 
-def _get_candidate_numbers(queries: CaseQueries, ballot: Ballot) -> Mapping[str, int]:
-    """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
-    case_type, _, owner_id = ballot.owner.partition(":")
-    if case_type == "sitting":
-        return queries.get_sitting(owner_id).numbers
-    return {one.nomination_id: number for number, one in enumerate(ballot.slate, 1)}
+def may_need_fewer_votes(ctx: PageContext, sitting: Sitting) -> bool:
+    rulebook = load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+    return leaves_out_silent_members(sitting, rulebook)
 
 
 @dataclass(frozen=True)

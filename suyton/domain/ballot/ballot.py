@@ -326,8 +326,7 @@ def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
 
 def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
     yes = answers.count(Choice.YES)
-    # Whatever the share, nobody is carried without a single vote.
-    needed = max(1, ballot.rule(candidate.award_id).threshold.least_of(ballot.base(candidate)))
+    needed = ballot.rule(candidate.award_id).count_votes_needed(ballot.base(candidate))
     if not quorum_met:
         result = LineResult.QUORUM_MISSED
     elif yes >= needed:

@@ -146,6 +146,7 @@ class Arithmetic:
 
 
 def explain_tally_arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
+    ballot = replace(ballot, electorate=tally.electorate)  # the count may have left out silent members
     bases = {one.nomination_id: ballot.base(one) for one in ballot.slate}
     counted = tuple(dict.fromkeys(line.award_id for line in tally.lines))
     quorums = [ballot.rule(award_id).quorum for award_id in counted]

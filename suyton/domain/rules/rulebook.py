@@ -73,6 +73,10 @@ class BallotRule:
     secrecy_least: int | None = None
     """The fewest papers for which secrecy is promised; None if the pack states no minimum."""
 
+    def count_votes_needed(self, voters: int) -> int:
+        """Count the yes votes that reach the threshold. Whatever the share, nobody is carried without a single vote."""
+        return max(1, self.threshold.least_of(voters))
+
     @property
     def marks(self) -> int | None:
         """The most candidates that one paper may support; None where nothing limits them."""

@@ -120,13 +120,18 @@ def list_accounts_with_opinion(sitting: Sitting, nomination_id: str = "") -> tup
     )
 
 
+def leaves_out_silent_members(sitting: Sitting, rulebook: Rulebook) -> bool:
+    """Return whether the count may be based on fewer than all members, so that its base is not known before it."""
+    return rulebook.leaves_out_silent_members(item.award_id for item in sitting.agenda)
+
+
 def count_electorate(sitting: Sitting, rulebook: Rulebook) -> int:
     """Return the number of members on which the count is based.
 
     This is the voting membership. Some rule packs exclude absent members who neither voted nor
     answered on any item. Source: Decree 98/2023 Art. 30.7 (on the total membership).
     """
-    if not rulebook.leaves_out_silent_members(item.award_id for item in sitting.agenda):
+    if not leaves_out_silent_members(sitting, rulebook):
         return sitting.members
     return sitting.members - sum(
         not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)

@@ -51,7 +51,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymo
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
     page = await open_page(anonymous_client, "/many", ticked)
-    assert "2 hồ sơ còn điều kiện chưa có căn cứ: cần một lý do chung" in page.text
+    assert "2 hồ sơ còn điều kiện chưa có căn cứ" in page.text
     form = page.form("pass_appraisal")
     assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}

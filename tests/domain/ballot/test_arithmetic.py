@@ -1,5 +1,7 @@
 """The arithmetic of a count is shown so that anybody can do it again."""
 
+from dataclasses import replace
+
 from suyton.domain.ballot.ballot import LineResult, tally_ballot
 from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
 from suyton.domain.rules.terms import Ratio
@@ -38,3 +40,8 @@ def test_a_quota_is_shown_where_more_passed_than_may_go_in():
     assert tied.quotas == (QuotaSum(MERIT, 2, 3, 1),)
     assert worked_out(12, 12, 10, 9, 7).quotas == ()
     assert worked_out(9, 9, 9, 9, 9).quotas == ()
+
+
+def test_the_base_is_the_counts_own_if_it_left_out_silent_members():
+    flag = explain_tally_arithmetic(BOX, tally_of(replace(BOX, electorate=13), 13, (11, 0, 0, 0))).lines[0]
+    assert (flag.needed, flag.base) == (11, 13)

@@ -12,7 +12,7 @@ async def propose(browser: Browser, site: str, unit: str) -> None:
     async with open_browser_as(browser, site, unit) as officer:
         await officer.open("/nominations")
         await officer.follow("Đề nghị khen thưởng")
-        await officer.page.locator('input[name="occasion"][value^="sudden:"]').first.check()
+        await officer.page.locator('input[name="occasion"][value="sudden"]').check()
         await officer.page.get_by_role("button", name="Xem hình thức phù hợp").click()
         await officer.page.locator(f'#fitting a[href*="award_id={AWARD}&kind=sudden"]').click()
         typed = {"summary": "Cứu hộ trong lũ.", "achievement": f"Lũ quét {unit}"}

@@ -110,7 +110,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
 async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     text = (await open_as(visitor, "ban-dan-toc", "/ballots/2023.vhxh.b1")).text
     assert "Cách tính" in text
-    assert "phiếu đồng ý; được" in text
+    assert "cần 5 trong 10 phiếu (ít nhất 1/2), được" in text
 
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, recorded):

@@ -101,7 +101,7 @@ async def test_the_councils_ballot_names_the_unclear_conditions(visitor, populat
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     words = (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
     assert f"Chưa có căn cứ khi thẩm định: {UNCLEAR}" in words
-    assert "khối 10/10 đồng ý" in words
+    assert "được 10 trong 10 phiếu của khối" in words
     assert "đều đủ điều kiện" not in words
 
 

@@ -17,6 +17,7 @@ from suyton.domain.movement.movement import ReportMovement
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.procedure import Act
+from suyton.domain.rules.terms import CommendationKind
 from suyton.papers.merits import format_merit_citation
 from suyton.papers.submission_letter import format_achievement_period
 from tests.api.callers import MERIT, read_problem, sign_in_client
@@ -76,9 +77,11 @@ async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor,
     page = await open_as(visitor, "so-noi-vu", url)
     assert OWN_MERIT in page.words
     confirmation = page.form("pass_appraisal")
+    assert not confirmation.untouched.get("fact_id")
     monkeypatch.setattr("api.pages.nominations.conditions.submit_acts_in_order", AsyncMock(return_value=None))
+    ticked = confirmation.untouched | {"fact_id": confirmation.fields["fact_id"]}
     for _ in range(2):
-        assert (await visitor.post(confirmation.action, data=confirmation.untouched)).status_code == 303
+        assert (await visitor.post(confirmation.action, data=ticked)).status_code == 303
     appraiser = await sign_in_client(visitor, "so-noi-vu")
     assert (await appraiser.read(url))["answer"] == "eligible"
 
@@ -210,3 +213,23 @@ async def test_an_unclear_rescue_may_be_sent_and_is_not_dated_to_the_whole_year(
     (case,) = proposed.values()
     assert format_achievement_period(case) == ""
     assert "đơn vị không ghi ngày" in (await open_page(visitor, f"/nominations/{case.id}/history")).words
+
+
+@pytest.mark.slow
+async def test_each_occasion_is_offered_once_beside_one_year_and_older_links_still_work(visitor):
+    start = next(one for one in (await open_as(visitor, UNIT, "/proposals")).forms if "occasion" in one.fields)
+    assert start.fields["occasion"] == [kind.value for kind in CommendationKind]
+    year = start.untouched["year"][0]
+    for params in ({"occasion": "sudden", "year": year}, {"occasion": f"sudden:{year}"}):
+        links = (await open_page(visitor, "/proposals", params)).links
+        assert any("ground_id" in link and f"year={year}&" in link and "kind=sudden" in link for link in links)
+    closed = await open_page(visitor, "/proposals", {"occasion": "sudden", "year": "2024"})
+    assert f"không nhận đề nghị cho năm 2024. Năm còn nhận: {year}" in closed.words
+
+
+@pytest.mark.slow
+async def test_a_rounds_link_opens_the_award_that_any_unit_can_get_and_folds_the_others(visitor):
+    await open_as(visitor, "so-y-te", "/tasks")
+    answer = await visitor.get("/rounds/2024.vhxh/proposal", follow_redirects=True)
+    assert answer.url.params["award_id"] == MERIT
+    assert "<details><summary>Đổi hình thức" in answer.text

@@ -56,6 +56,20 @@ async def test_passing_confirms_a_ticked_condition_and_a_second_click_adds_nothi
     assert (len(list_facts(populated)), passes.await_count) == (before + 1, 2)
 
 
+async def test_the_form_names_the_next_step_and_says_when_the_remark_may_stay_empty(visitor):
+    page, _ = await tick_first_condition(visitor)
+    assert "Hồ sơ được trình Hội đồng." in page.words
+    assert "Để trống nếu mọi điều kiện đã có căn cứ" in page.form("pass_appraisal").text
+    assert "bắt buộc khi" not in page.form("pass_appraisal").text
+
+
+async def test_passing_many_names_the_next_step_and_needs_no_remark_for_unticked_cases(visitor):
+    await open_as(visitor, "so-noi-vu", CASE)
+    answer = await visitor.get("/many", params={"act": "pass_appraisal", "nomination_id": CASE.rpartition("/")[2]})
+    assert "chuyển sang bước: Hội đồng." in answer.text
+    assert "required" not in re.search('<textarea[^>]*name="remark"[^>]*>', answer.text)[0]
+
+
 async def test_a_pass_that_lacks_its_remark_confirms_nothing_and_keeps_the_ticks(visitor, populated, passes):
     _, fields = await tick_first_condition(visitor)
     before = list_facts(populated)

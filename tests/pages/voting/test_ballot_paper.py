@@ -1,9 +1,13 @@
 """What a ballot paper tells a voter about the vote."""
 
+import re
+
 import httpx
 import pytest
 
 from api.services.queries import case_summaries
+from suyton.domain.rules.rulebook import Rulebook
+from tests.factories.blanks import MERIT
 from tests.pages.signing_in import open_as
 from tests.support.hall import open_hall
 
@@ -21,3 +25,17 @@ async def test_a_paper_says_who_wins_with_how_many_votes_and_leaves_the_rest_to_
     assert "bao nhiêu đề nghị cũng được. 2 đề nghị nhiều phiếu nhất được chọn. Mỗi đề nghị cần 5 trong 10" in words
     assert STANDARD_CITATION not in words
     assert "Xem lại phiếuBỏ phiếu kín" in words
+
+
+@pytest.mark.parametrize("leaves_out", [False, True])
+async def test_a_councils_paper_says_if_fewer_votes_may_be_enough(visitor, populated, monkeypatch, leaves_out):
+    monkeypatch.setattr(Rulebook, "leaves_out_silent_members", lambda *_: leaves_out)
+    voter = populated.database.case_queries.get_ballot_view("s-1.b1").turnout.awaited[0]
+    words = (await open_as(visitor, voter.id, "/ballots/s-1.b1")).words
+    assert re.search(r"đề nghị cần \d+ trong \d+ phiếu", words)
+    assert ("có thể cần ít hơn" in words) is leaves_out
+
+
+async def test_a_cases_explanation_gives_the_votes_that_its_count_needed(visitor):
+    words = (await open_as(visitor, "so-noi-vu", f"/nominations/2023.vhxh.so-lao-dong.{MERIT}/history")).words
+    assert "Đề nghị cần 5 trong 10 phiếu" in words

@@ -42,7 +42,7 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
     text = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")).text
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
-    assert "vì theo Luật 06/2022/QH15 Điều 26 khoản 1" in text
+    assert "danh sách bỏ phiếu (Luật 06/2022/QH15 Điều 26 khoản 1" in text
     assert "Khi bằng tổng điểm: đồng hạng." in text
 
 
@@ -158,3 +158,8 @@ async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visito
     form = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/score-table")).form("adopt_score_table")
     answer = await visitor.post(f"{form.action}/rows", data=form.untouched | {"pasted": f"Nhiệm vụ mới\t{maximum}"})
     assert read_page(answer.text).form("adopt_score_table").value("name:0") == first
+
+
+async def test_scores_that_all_agree_are_shown_without_a_word_of_differences(visitor):
+    for query in ("", "?wall=1"):
+        assert "khác nhau" not in (await open_as(visitor, "so-y-te", f"/rounds/2024.vhxh/scores{query}")).words

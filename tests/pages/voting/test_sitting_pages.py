@@ -57,12 +57,13 @@ async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(clerk):
     assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
 
 
-async def test_a_sitting_is_named_by_its_subject(visitor, populated):
+async def test_lists_name_a_sitting_by_its_time_and_say_what_it_is_about(visitor, populated):
     (item,) = populated.database.case_queries.get_sitting("s-3").agenda
     await sign_in(visitor, "thu-ky")
-    assert re.search(f"<h1>[^<]*{item.unit_name}</h1>", (await visitor.get("/sittings/s-3")).text)
-    for url, fragment in (("/tasks", ""), ("/tasks", "#record_presence"), ("/sittings", "")):
-        assert re.search(f'href="/sittings/s-3{fragment}">[^<]*{item.unit_name} ?<', (await visitor.get(url)).text)
+    for url in ("/tasks", "/sittings"):
+        assert re.search(
+            f'href="/sittings/s-3">[^<]*\\d{{4}}.*?{item.unit_name}', (await visitor.get(url)).text, re.DOTALL
+        )
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
@@ -140,3 +141,13 @@ async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(reg
         registrar.cast(meeting.ballot_id, meeting.agenda, meeting.present[:1])
         after = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
     assert before - after == {get_request_name(TakeBackSittingAct)}
+
+
+@pytest.mark.parametrize("sitting_id", ["s-0", "s-1"])
+async def test_a_sitting_is_titled_by_its_day_and_its_groups_have_no_numbers(visitor, sitting_id):
+    await sign_in(visitor, "thu-ky")
+    html = (await visitor.get(f"/sittings/{sitting_id}")).text
+    assert re.search(r"<h1>Phiên họp ngày [\d/]+</h1>", html)
+    groups = [re.sub("<.*?>", "", one) for one in re.findall('scope="rowgroup".*?>(.*?)</th>', html, re.DOTALL)]
+    assert groups
+    assert not re.search(r"\d", "".join(groups))
