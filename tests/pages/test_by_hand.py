@@ -84,6 +84,7 @@ async def score(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/tasks")
         await leader.follow("Chốt điểm")
+        await leader.page.locator("#adopt_scores summary").click()
         await leader.send(leader.page.locator("main form"), {"remark": "Hội nghị nhất trí"})
         await leader.assert_sees("Đã thông qua điểm")
 
@@ -100,7 +101,7 @@ async def vote_in_the_bloc(browser: Browser, site: str) -> None:
         async with open_browser_as(browser, site, login) as voter:
             await voter.assert_sees("Bỏ phiếu")
             await voter.follow("Bỏ phiếu")
-            assert "có thể để lộ ai chọn gì" in await voter.text()
+            assert "có thể để lộ ai chọn gì" in await voter.page.locator("#review").text_content()
             await voter.cast(YES)
             assert "Đã bỏ phiếu." in await voter.text()
 
