@@ -11,6 +11,24 @@ VOID = {"input", "br", "col", "img", "link", "meta"}
 
 
 @dataclass
+class Control:
+    """A field or a submit button. ``type`` is that of an input, or ``select``, ``textarea`` or ``submit``."""
+
+    type: str
+    attributes: dict[str, str]
+    options: list[str] = field(default_factory=list)
+    """The values that can be chosen in a select."""
+
+    @property
+    def name(self) -> str:
+        return self.attributes.get("name", "")
+
+    @property
+    def value(self) -> str:
+        return self.attributes.get("value", self.options[0] if self.options else "")
+
+
+@dataclass
 class FormRead:
     """One form: where it is sent, how, and the fields it has, by name."""
 
@@ -20,6 +38,9 @@ class FormRead:
     text: str = ""
     untouched: dict[str, list[str]] = field(default_factory=dict)
     """What a browser sends where nobody types or ticks anything."""
+    attributes: dict[str, str] = field(default_factory=dict)
+    controls: list[Control] = field(default_factory=list)
+    """Its enabled fields and buttons, also those outside it that name it."""
 
     def value(self, name: str) -> str:
         return self.fields[name][0]
@@ -70,6 +91,8 @@ def read_page(html: str) -> PageRead:
     assert not reader.open_tags, f"left open: {reader.open_tags}"
     page = reader.page
     page.text = "".join(reader.texts)
+    for form_id, control in reader.outside:
+        reader.forms_by_id[form_id].controls.append(control)
     page.unlabelled = [name for name, known_by in reader.visible if not known_by & page.labelled]
     return page
 
@@ -124,6 +147,9 @@ class _Reader(HTMLParser):
         self.texts: list[str] = []
         self.sent: list[str] = []  # the values of the field read last
         self.visible: list[tuple[str, set[str]]] = []
+        self.control = Control("", {})  # the one read last
+        self.forms_by_id: dict[str, FormRead] = {}
+        self.outside: list[tuple[str, Control]] = []
 
     def updatepos(self, _start: int, end: int) -> int:
         return end  # nobody asks in which line something stands
@@ -138,14 +164,31 @@ class _Reader(HTMLParser):
             self.page.labelled.add(given["for"])
         if tag == "h1":
             self.page.headings.append("")
+        self._part_of_form(tag, given)
+        if tag not in VOID:
+            self.open_tags.append(tag)
+
+    def _part_of_form(self, tag: str, given: dict[str, str]) -> None:
         if tag == "form" and given.get("method") != "dialog":
-            self.page.forms.append(FormRead(given.get("action", ""), given.get("method", "get")))
+            self.page.forms.append(FormRead(given.get("action", ""), given.get("method", "get"), attributes=given))
+            self.forms_by_id[given.get("id", "")] = self.page.forms[-1]
+        if tag in {"input", "select", "textarea"} or (tag == "button" and given.get("type") == "submit"):
+            self._control(Control(given.get("type", "text" if tag == "input" else tag), given))
         if tag in {"input", "select", "textarea"}:
             self._field(given)
         if tag == "option" and "selected" in given:
-            self.sent[-1] = given.get("value", "")
-        if tag not in VOID:
-            self.open_tags.append(tag)
+            self.sent[-1] = self.control.attributes["value"] = given.get("value", "")
+        if tag == "option" and "select" in self.open_tags and "disabled" not in given:
+            self.control.options.append(given.get("value", ""))
+
+    def _control(self, control: Control) -> None:
+        self.control = control
+        if "disabled" in control.attributes or "dialog" in self.open_tags:
+            return
+        if "form" in control.attributes:
+            self.outside.append((control.attributes["form"], control))
+        else:
+            self.page.forms[-1].controls.append(control)
 
     def _field(self, given: dict[str, str]) -> None:
         form = self.page.forms[-1]
@@ -171,6 +214,7 @@ class _Reader(HTMLParser):
         inside = self.open_tags[-1] if self.open_tags else ""
         if inside == "textarea":
             self.sent[-1] += data
+            self.control.attributes["value"] = self.sent[-1]
         if inside == "title":
             self.page.title += data
         if "h1" in self.open_tags:

@@ -393,10 +393,11 @@ def _list_allowed_acts(ctx: PageContext, decision: Decision, signing: SigningOpt
 def _build_act_forms(ctx: PageContext, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
     """Build the generic act forms, skipping acts with a custom form, such as signing."""
     names, signers = [*build_recipient_labels(ctx, decision).items()], _list_decision_signers(ctx, decision)
+    others = [one for one in signers.ready if one[0] != decision.signer_id]
     is_shared = has_shared_numbering(ctx, decision.province_id)
     offers: FormOptionsByRequest = {
         of_decision.StrikeRecipient: FormOptions({"nomination_id": names}, is_grave=True),
-        of_decision.Reassign: FormOptions({"signer_id": signers.ready}, barred={"signer_id": signers.barred}),
+        of_decision.Reassign: FormOptions({"signer_id": others}, barred={"signer_id": signers.barred}),
         of_decision.SendBack: FormOptions(is_grave=True),
         of_decision.Renumber: FormOptions(is_grave=True),
         of_decision.ReleaseNumber: FormOptions(is_grave=True),

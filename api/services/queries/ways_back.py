@@ -1,15 +1,19 @@
 """The ways back that a case really has. After a withdrawal, they depend on what its bloc has done since."""
 
 from datetime import datetime
+from functools import partial
 
 from api.services.queries.open_awards import can_unit_still_propose
 from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.requests import OnNomination, list_available_requests
+from suyton.domain.round.ballot import has_last_act_excluded_nominations
 from suyton.domain.round.bloc_round import BlocRound, has_gone_on_without
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingAct
@@ -30,6 +34,9 @@ def find_undo_act(queries: CaseQueries, chain: str, tag: str) -> str:
         case = queries.find_current_nominations([case_id]).get(case_id)
         if not (case and case.last_act) or NominationAct.TAKE_BACK in list_acts_barred_by_round(queries, case):
             return ""
+    is_undoable_in_round = tag in UNDO_ACT_BY_TAG and chain.startswith("round:")
+    if is_undoable_in_round and has_ballot_opening_been_used(queries, queries.get_round(chain.partition(":")[2])):
+        return ""
     return UNDO_ACT_BY_TAG.get(tag, "")
 
 
@@ -50,7 +57,11 @@ _ACTS_OPENING_A_BALLOT = frozenset(
 
 
 def has_ballot_opening_been_used(queries: CaseQueries, case: BlocRound | Sitting) -> bool:
-    """Return whether the case's last act opened a ballot in which somebody has voted, so that it is final."""
+    """Return whether the case's last act opened a ballot, and is final: somebody has voted, or it ended a nomination."""
     opens = case.last_act is not None and case.last_act.act in _ACTS_OPENING_A_BALLOT
+    if opens and isinstance(case, BlocRound):
+        nominations = iterate_all_items(partial(queries.list_nominations, NominationFilter(round_id=case.id)))
+        if has_last_act_excluded_nominations(case, tuple(nominations)):
+            return True
     ballots = queries.list_ballot_views(case.chain) if opens else ()
     return any(one.stage is BallotStage.OPEN and one.turnout.cast for one in ballots)

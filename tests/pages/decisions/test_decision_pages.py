@@ -31,6 +31,12 @@ async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, popul
     assert "strike_recipient" not in acts
 
 
+async def test_a_draft_is_not_offered_to_the_signer_who_has_it(clerk):
+    form = (await open_as(clerk, "so-noi-vu", "/decisions/d-1")).form("reassign")
+    (signers,) = [one.options for one in form.controls if one.name == "signer_id"]
+    assert signers == ["", "chu-tich"]
+
+
 async def test_a_draft_that_names_nobody_any_more_can_still_be_read(clerk, populated):
     draft = populated.database.case_queries.get_decision("d-1")
     withdrawn = populated.act(SYSTEM_ACTOR, "Đơn vị rút")

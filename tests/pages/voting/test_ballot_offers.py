@@ -1,0 +1,35 @@
+"""A round's page offers to open a ballot, and to undo that, only where that can succeed."""
+
+import pytest
+
+from api.services.queries.ways_back import find_undo_act
+from suyton.domain.units.organisation import BlocYear
+from tests.factories.blanks import MERIT
+from tests.pages.signing_in import open_as
+from tests.support.in_process import build_app, visit
+
+pytestmark = pytest.mark.slow
+
+
+async def test_a_round_without_nominations_says_so_and_offers_no_ballot(visitor, populated):
+    members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
+    populated.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *members[:2], members))
+    populated.scored(populated.round("kinh-te", 2023, "so-tai-chinh"), "so-tai-chinh")
+    page = await open_as(visitor, "so-tai-chinh", "/rounds/2023.kinh-te")
+    assert "Chưa có đề nghị nào để bỏ phiếu" in page.words
+    assert page.acts & {"open_ballot", "report_round"} == {"report_round"}
+
+
+@pytest.mark.parametrize("leaves_one_out", [False, True])
+async def test_an_opening_that_left_a_nomination_out_is_final(registrar, tmp_path, leaves_one_out):
+    queries = registrar.database.case_queries
+    round_ = registrar.scored(queries.get_round("2024.vhxh"), "pho-khoi")
+    flag = queries.get_nomination("2024.vhxh.ban-dan-toc.provincial_emulation_flag")
+    merit = registrar.proposed(round_, "so-y-te", MERIT)
+    registrar.ballot_opened(round_, "pho-khoi", [merit] if leaves_one_out else [merit, flag])
+
+    async with visit(await build_app(registrar.database, tmp_path / "store")) as leader:
+        page = await open_as(leader, "pho-khoi", "/rounds/2024.vhxh")
+    tag = queries.list_chain_entries(round_.chain)[-1].entry.tag
+    assert ("take_back_round_act" in page.acts) is not leaves_one_out
+    assert bool(find_undo_act(queries, round_.chain, tag)) is not leaves_one_out
