@@ -26,6 +26,8 @@ pytest_plugins = [
     "tests.fixtures.rule_files",
     "tests.fixtures.browser",
     "tests.fixtures.service",
+    "tests.fixtures.demonstration",
+    "tests.fixtures.form_routes",
     "tests.fixtures.tokens",
     "tests.fixtures.itext",
     "tests.fixtures.logs",

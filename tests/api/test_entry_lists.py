@@ -124,6 +124,7 @@ async def test_a_bloc_is_known_wherever_its_tone_stands(admin):
     assert ("Ghi thành viên của khối (1)" in page_html, "Thêm khối" in page_html) == (True, False)
 
 
+@pytest.mark.completes("/lists/{what}")
 async def test_who_would_leave_a_bloc_is_named_beforehand(admin):
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
     assert (await send(admin, table(HEADS, *rows, ["Trường C", "Khối Trường"]))).status_code == 303

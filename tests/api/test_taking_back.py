@@ -29,6 +29,7 @@ async def test_the_receipt_of_a_wrong_return_takes_it_back(anonymous_client, ser
     assert "take_back" not in read_page(after.text).acts
 
 
+@pytest.mark.completes("/many")
 async def test_many_acts_are_taken_back_together(anonymous_client, service):
     cases = [await proposed(anonymous_client, unit, "Dập cháy") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")

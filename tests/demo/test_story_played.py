@@ -6,15 +6,13 @@ import re
 import sys
 import time
 from collections.abc import AsyncIterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
 import httpx
 import pytest
-from fastapi import FastAPI
 
-from suyton.adapters.persistence.database import Database
 from suyton.client import Json
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province import BAC_KAN
@@ -28,9 +26,8 @@ from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
 from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
+from tests.fixtures.demonstration import PAGES, Played
 from tests.fixtures.province import PASSWORD, get_this_year
-from tests.fixtures.service import run_service
-from tests.fixtures.temporal import running_dev_server
 from tests.support.documented import blocks
 from tests.support.not_run import needs_curl
 from tests.support.papers.plain_papers import SECRET
@@ -38,38 +35,6 @@ from tests.support.papers.plain_papers import SECRET
 pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(300)]
 
 STORY = read_story(STORY_FILES["bac-kan-2023"])
-
-
-@dataclass(frozen=True)
-class Played:
-    base_url: str
-    database: Database
-    lines: list[str]
-    app: FastAPI
-
-
-@pytest.fixture(scope="module")
-async def played(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Played]:
-    """A service of its own, in which 2023 has been played and 2024 left open."""
-    lines: list[str] = []
-    async with (
-        running_dev_server() as temporal,
-        run_service(temporal.client, tmp_path_factory.mktemp("story")) as service,
-    ):
-        assert await asyncio.to_thread(_led_through, service.base_url, lines), "\n".join(lines)
-        yield Played(service.base_url, service.database, lines, service.app)
-
-
-PAGES = {"product": "http://suyton.test", "api": "http://suyton.test/api", "temporal": "http://t"}
-
-
-def _led_through(base_url: str, lines: list[str]) -> bool:
-    """Play the story as `make run` does; whether it came out as it should."""
-    with Site(base_url, PASSWORD) as site:
-        tour = DemoTour(site, PAGES, "en", echo=lines.append)
-        went_well = tour.play_demo_stories()
-        tour.print_demo_guide()
-    return went_well
 
 
 async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played):
@@ -211,7 +176,7 @@ async def test_no_audit_entry_reveals_a_vote(played):
         ("cao-dang", {"submit_self_score"}),
         ("so-van-hoa", {"resubmit"}),
         ("pho-khoi", {"submit_self_score"}),
-        ("so-noi-vu", {"pass_appraisal", "review_movement"}),
+        ("so-noi-vu", {"pass_appraisal", "review_movement", "confirm_fact"}),
         ("thu-ky", {"record_presence"}),
         ("uy-vien-01", {"cast"}),
         ("uy-vien-15", {"give_opinion"}),

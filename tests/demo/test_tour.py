@@ -53,6 +53,7 @@ async def press_twice(tourist, step):
     return unquote(address), page
 
 
+@pytest.mark.completes("/demo/tours/{bloc_id}")
 async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     users, no = Users(tourist), {"choices": {}, "rest": "no"}
 

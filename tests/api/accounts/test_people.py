@@ -39,6 +39,7 @@ async def link(keeper: ApiClient) -> str:
     return (await keeper.read(f"{HERE}/link"))["address"]
 
 
+@pytest.mark.completes("/join/{code}")
 async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     client_without_temporal, admin, sqlite_database
 ):

@@ -21,6 +21,7 @@ PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.completes("/signing/papers/{decision_id}/reading")
 async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed(tmp_path):
     """By hand: 3, 1.5 and 2.25 times the wage, rounded up to ten thousand.
 

@@ -12,6 +12,7 @@ from tests.support.papers.plain_papers import SECRET, bind_plain, signed_by
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.completes("/certificates")
 async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
     authority = Authority.root("CA thử nghiệm")
     issued = authority.issue("Phó Chủ tịch mới")

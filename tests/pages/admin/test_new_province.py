@@ -73,6 +73,7 @@ def namesakes(offices: list[str]) -> list[list[str]]:
     return [["Trần Lan", "", offices[0]], ["Trần Lan", "", offices[1]]]
 
 
+@pytest.mark.completes("/provinces/acts/found_province")
 async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
     async with (
         running_dev_server() as server,

@@ -76,6 +76,7 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
         yield person
 
 
+@pytest.mark.completes("/prove", "/sign-in/key")
 async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(person, sqlite_database):
     page = person.page
     assert "Điện thoại" in await page.get_by_role("main").inner_text()
@@ -116,6 +117,7 @@ async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_data
     await expect(page.get_by_text("Thiết bị chưa xác nhận")).to_be_visible(timeout=30_000)
 
 
+@pytest.mark.completes("/account/keys")
 async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(person, sqlite_database):
     page = person.page
     await page.goto("/provinces/bac-kan#demand_keys")

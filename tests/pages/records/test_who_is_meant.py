@@ -17,13 +17,15 @@ from suyton.domain.units.own_rule_requests import SetAward
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.pages.features.history_import.importing import Site, paste
-from tests.pages.signing_in import open_as
+from tests.pages.offered.snapshots import complete_and_find_stored
+from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import visit
 
 pytestmark = pytest.mark.slow
 
 NAMES = (
-    f"Mã Thị {name}" for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen", "Hồng", "Ly", "Na", "Mơ", "Lê")
+    f"Mã Thị {name}"
+    for name in ("Lan", "Mai", "Cúc", "Trúc", "Đào", "Huệ", "Sen", "Hồng", "Ly", "Na", "Mơ", "Lê", "Mận")
 )
 
 
@@ -153,6 +155,19 @@ async def test_two_records_are_joined_and_parted(office, person):
 
     await office.standing.do(f"/subjects/{kept.subject_id}/parting", {"reason": "Hai người"})
     assert (office.list_judged_years(kept), office.list_judged_years(duplicate)) == ([2022], [2021])
+
+
+@pytest.mark.completes(
+    "/subjects/{subject_id}/details",
+    "/subjects/{subject_id}/joining",
+    "/subjects/{subject_id}/parting",
+    "/subjects/{subject_id}/unit",
+)
+async def test_a_record_is_corrected_joined_parted_and_moved_on_its_page(office, person, visitor):
+    kept, _ = [await office.propose(office.health, one, **person, address=one) for one in ("Trạm Một", "Trạm Hai")]
+    await sign_in(visitor, "so-noi-vu")
+    for form in ("correct_record_details", "join_records", "part_records", "carry_record"):
+        await complete_and_find_stored(visitor, office.database, f"/subjects/{kept.subject_id}", form)
 
 
 async def test_one_achievement_is_rewarded_once_across_joined_records(office, person):

@@ -51,6 +51,7 @@ async def test_each_criterion_is_weighed_by_what_it_did(visitor):
     assert read_problem(await (await sign_in_client(visitor, "so-y-te")).ask(HERE)) == (404, "unknown")
 
 
+@pytest.mark.completes("/rounds/{round_id}/criteria", status=200)
 async def test_the_next_table_begins_from_the_review(visitor):
     review = (await open_as(visitor, "van-phong", HERE)).form("review_criteria")
     answer = await visitor.post(HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"})

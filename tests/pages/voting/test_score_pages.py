@@ -146,6 +146,7 @@ async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visi
     assert "adopt_scores" in (await open_page(visitor, link)).acts
 
 
+@pytest.mark.completes("/rounds/{round_id}/score-table/rows", status=200)
 async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
     form = (await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh/score-table")).form("adopt_score_table")
     typed = {"csrf": form.value("csrf"), "act": "adopt_score_table", "bonus_maximum": "0"}

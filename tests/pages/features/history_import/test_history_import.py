@@ -129,6 +129,7 @@ async def test_a_wrong_cell_is_named_and_nothing_is_imported(importer, row, erro
     assert read_problem(await importer.office.act("/history-imports", body)) == (422, "list_faulty")
 
 
+@pytest.mark.completes("/history-imports", "/history-imports/{import_id}/undo")
 async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
     client = importer.client
     await sign_in(client, "so-noi-vu")

@@ -65,6 +65,7 @@ async def preview(officer, *rows, **fields):
     return await officer.do(f"{LISTS}/preview", {"pasted": paste(*rows), "year": YEAR} | fields)
 
 
+@pytest.mark.completes("/proposals/list")
 async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_confirmation(officer, stored):
     rows = "Kim Văn Một|Bác sĩ||Bằng khen|a", "Kim Văn Hai|Bác sĩ||Bằng khen|a"
     body = await build_body(officer, *rows) | {"confirms": (await preview(officer, *rows))["confirms"]}

@@ -1,0 +1,154 @@
+"""The forms of situations that the demonstration lacks. Without Temporal, nothing is sent to a webhook's address."""
+
+from datetime import UTC, datetime, timedelta
+from unittest.mock import AsyncMock
+
+import pytest
+from sqlalchemy import update
+
+from api.web.auth.identity import SESSION_COOKIE
+from suyton.adapters.persistence.accounts.credentials import hash_secret
+from suyton.adapters.persistence.accounts.passkeys import Passkey
+from suyton.adapters.persistence.tables.bodies import SessionRow, UnitRow
+from tests.api.callers import sign_in_client
+from tests.factories.populated import AWAITED, BY_TABLE, FILLED, LEADER
+from tests.pages.admin.new_person import NEW
+from tests.pages.offered.actions import complete_form
+from tests.pages.offered.snapshots import complete_and_find_stored
+from tests.pages.page_checks import IN_APPRAISAL
+from tests.pages.page_reading import csrf_of, open_page, read_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import visit
+from tests.support.papers.plain_papers import build_plain_pdf
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.completes("/account/sessions", "/account/tokens/{token_id}/end")
+async def test_a_user_ends_a_token_and_the_other_sessions(app, visitor):
+    async with visit(app) as program, visit(app) as elsewhere:
+        caller = await sign_in_client(program, "so-lao-dong")
+        await sign_in(elsewhere, "so-lao-dong")
+        await sign_in(visitor, "so-lao-dong")
+        await complete_form(visitor, "/account", "end_token")
+        await complete_form(visitor, "/account", "end_sessions")
+        assert (await caller.ask("/tasks")).status_code == 401
+        assert (await elsewhere.get("/tasks")).status_code == 303
+
+
+@pytest.mark.completes("/account/keys/{key_id}/end")
+async def test_a_user_removes_a_passkey(visitor, populated):
+    database = populated.database
+    await sign_in(visitor, "so-tu-phap")
+    session = hash_secret(visitor.cookies[SESSION_COOKIE])
+    database.passkeys.add_passkey(Passkey("k", "so-tu-phap", "Điện thoại", b"0", 0, populated.now), session)
+    with database.engine.begin() as connection:
+        connection.execute(update(SessionRow).values(proved_at=datetime.now(UTC)))
+    await complete_form(visitor, "/account", "end_key")
+    assert not database.passkeys.has_passkey("so-tu-phap")
+
+
+@pytest.mark.completes("/links/{link_id}/drop")
+async def test_a_saved_page_is_dropped(visitor):
+    await sign_in(visitor, "so-y-te")
+    await complete_form(visitor, "/nominations?year=2023", "links")
+    await complete_form(visitor, "/links", "drop")
+    assert "/nominations?year=2023" not in (await open_page(visitor, "/links")).links
+
+
+@pytest.mark.completes("/history/check")
+async def test_the_auditor_starts_a_check_from_the_home_page(visitor, monkeypatch):
+    monkeypatch.setattr("api.pages.history.history.start_verification_now", start := AsyncMock())
+    await sign_in(visitor, "kiem-toan")
+    await complete_form(visitor, "/tasks", "check_log")
+    start.assert_awaited_once()
+
+
+@pytest.mark.completes("/verify", status=200)
+async def test_anybody_checks_a_file(visitor):
+    (form,) = [one for one in (await open_page(visitor, "/verify")).forms if "file" in one.fields]
+    answer = await visitor.post(form.action, files={"file": ("quyet-dinh.pdf", build_plain_pdf())})
+    assert read_page(answer.text).words != (await open_page(visitor, "/verify")).words
+
+
+@pytest.mark.completes("/people/invitations/renewal")
+async def test_expired_invitations_are_renewed_together(visitor, populated, monkeypatch):
+    await (await sign_in_client(visitor, "quan-tri")).do("/people", NEW, 201)
+    credentials = populated.database.credentials
+    old = credentials.find_password_link(account_id := credentials.find_id_by_login(NEW["login"]))
+    monkeypatch.setattr("suyton.adapters.persistence.accounts.credentials.PASSWORD_LINK_LIFETIME", timedelta())
+    await sign_in(visitor, "quan-tri")
+    await complete_form(visitor, "/people/invitations", "renew_access")
+    assert credentials.find_password_link(account_id).code != old.code
+
+
+@pytest.mark.completes("/nominations/{nomination_id}/officer")
+async def test_a_dossier_is_given_to_a_colleague(visitor, populated):
+    office = {"office": "standing_officer/so-noi-vu", "begins_on": NEW["begins_on"]}
+    await (await sign_in_client(visitor, "quan-tri")).do("/people/so-xay-dung/offices", office)
+    await sign_in(visitor, "so-noi-vu")
+    await complete_and_find_stored(visitor, populated.database, IN_APPRAISAL, "assign_officer")
+
+
+@pytest.mark.completes("/units/kinds")
+async def test_units_without_a_kind_are_given_one_together(visitor, populated):
+    with populated.database.engine.begin() as connection:
+        connection.execute(update(UnitRow).where(UnitRow.id.in_(["so-y-te", "cao-dang"])).values(kind=None))
+    await sign_in(visitor, "so-noi-vu")
+    await complete_and_find_stored(visitor, populated.database, "/units", "classify_units")
+
+
+@pytest.mark.completes("/subscriptions/acts/subscribe", "/subscriptions/{subscription_id}/acts/end_subscription")
+async def test_a_subscription_is_begun_and_another_ended(visitor, populated):
+    await sign_in(visitor, "quan-tri")
+    await complete_and_find_stored(visitor, populated.database, "/subscriptions", "subscribe")
+    await complete_and_find_stored(visitor, populated.database, "/subscriptions/s-vanthu", "end_subscription")
+
+
+@pytest.mark.completes("/signing/{batch_id}/stop")
+async def test_a_signer_stops_a_batch(visitor, populated):
+    await sign_in(visitor, "pho-chu-tich")
+    await complete_form(visitor, "/signing/running", "stop")
+    assert populated.database.signing_batches.record_heartbeat("running", populated.now), "it is asked to stop"
+
+
+@pytest.mark.completes("/signing/papers/{decision_id}/leaving")
+async def test_a_signer_takes_up_a_paper_that_an_earlier_release_left_for_later(visitor, populated):
+    populated.database.read_drafts.set_left_for_later("pho-chu-tich", "d-1", True)
+    await sign_in(visitor, "pho-chu-tich")
+    landing, _ = await complete_form(visitor, "/signing?decision_id=d-1", "leave")
+    assert "leave" not in (await open_page(visitor, landing)).acts
+
+
+@pytest.mark.completes("/signing/all")
+async def test_the_button_for_all_papers_leads_to_their_review_without_the_pin(visitor):
+    await sign_in(visitor, "van-thu")
+    typed = {"csrf": await csrf_of(visitor), "key": "k", "act": "issue", "publish": "yes", "secret": "1234"}
+    assert (await visitor.post("/signing/all", data=typed)).headers["location"] == "/signing/all?act=issue&publish=yes"
+
+
+@pytest.mark.completes(
+    "/rounds/{round_id}/score-table/sum",
+    "/rounds/{round_id}/sheets/{unit_id}/sum",
+    "/rounds/{round_id}/scores/sum",
+    status=200,
+)
+async def test_each_grid_adds_up_what_is_typed(visitor):
+    for page, act, typed, output, total in (
+        ("score-table", "adopt_score_table", {"maximum:0": "57"}, "total", "97"),
+        (f"sheets/{AWAITED}", "submit_self_sheet", {"points:I.1": "41,5", "points:I.2": "2"}, "total", "43,5"),
+        ("scores?missing=1", "adopt_scores", {f"points:{FILLED}:I.1": "59"}, f"total:{FILLED}", "100"),
+    ):
+        form = (await open_as(visitor, LEADER, f"/rounds/{BY_TABLE}/{page}")).form(act)
+        answer = await visitor.post(form.attributes["data-sum"], data=form.untouched | typed)
+        assert answer.json()[output] == total
+
+
+@pytest.mark.completes("/rounds/{round_id}/sheets/{unit_id}/reading", status=200)
+async def test_a_downloaded_sheet_is_read_back_into_its_form(visitor):
+    url = f"/rounds/{BY_TABLE}/sheets/{FILLED}"
+    page = await open_as(visitor, FILLED, url)
+    form, file = page.form("read_sheet"), await visitor.get(f"{url}/file")
+    answer = await visitor.post(form.action, data=form.untouched, files={"file": ("phieu.xlsx", file.content)})
+    read, shown = (one.form("submit_self_sheet").value("points:I.1") for one in (read_page(answer.text), page))
+    assert read == shown != ""
