@@ -13,6 +13,7 @@ from api.services.queries.open_awards import can_unit_still_propose
 from api.services.queries.retention import get_retention_end_date
 from api.services.queries.ways_back import (
     has_ballot_opening_been_used,
+    list_acts_barred_by_decision,
     list_acts_barred_by_round,
     list_offered_requests,
 )
@@ -26,7 +27,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import Decision, DecisionKind, Signer, check_signer_has_authority
-from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -157,9 +158,8 @@ class CallerSteps:
         match request:
             case of_nomination.TakeBack():
                 return request.act in list_acts_barred_by_round(queries, case)
-            case of_nomination.Withdraw() | of_nomination.OpenHold() if case.stage is NominationStage.IN_SIGNING:
-                draft_id = case.decision_id or queries.get_nomination(case.id).decision_id
-                return queries.get_decision(draft_id).stage in SIGNED_STAGES
+            case of_nomination.Withdraw() | of_nomination.OpenHold():
+                return request.act in list_acts_barred_by_decision(queries, case)
             case of_round.TakeBackRoundAct() | of_sitting.TakeBackSittingAct():
                 return has_ballot_opening_been_used(queries, case)
             case of_sitting.AddItems():

@@ -9,6 +9,7 @@ from suyton.adapters.persistence.queries.nomination_queries import NominationFil
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import BallotStage
+from suyton.domain.decision.procedure import SIGNED_STAGES
 from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
@@ -23,7 +24,7 @@ from suyton.domain.sitting.state import Sitting
 def list_offered_requests(
     queries: CaseQueries, case: Nomination, actor: Actor, at: datetime
 ) -> tuple[type[OnNomination], ...]:
-    barred = list_acts_barred_by_round(queries, case)
+    barred = list_acts_barred_by_round(queries, case) | list_acts_barred_by_decision(queries, case)
     return tuple(one for one in list_available_requests(case, actor, at) if one.act not in barred)
 
 
@@ -49,6 +50,15 @@ def list_acts_barred_by_round(queries: CaseQueries, case: Nomination) -> set[Nom
         NominationAct.TAKE_BACK: has_gone_on_without(round_, case),
     }
     return {act for act in is_barred if is_barred[act]}
+
+
+def list_acts_barred_by_decision(queries: CaseQueries, case: Nomination) -> set[NominationAct]:
+    """List the acts that would take a nomination out of a decision that is already signed."""
+    if case.stage is not NominationStage.IN_SIGNING:
+        return set()
+    draft_id = case.decision_id or queries.get_nomination(case.id).decision_id  # a unit's copy hides it
+    is_signed = bool(draft_id) and queries.get_decision(draft_id).stage in SIGNED_STAGES
+    return {NominationAct.WITHDRAW, NominationAct.OPEN_HOLD} if is_signed else set()
 
 
 _ACTS_OPENING_A_BALLOT = frozenset(

@@ -12,6 +12,7 @@ from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from tests.pages.decisions.stored_drafts import store_draft
 from tests.pages.page_reading import open_review, send
 from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
@@ -88,3 +89,14 @@ async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populat
     assert all(words in review.text for words in ("ỦY BAN NHÂN DÂN", "Lò Văn Đọc", "Trình ký"))
     assert review.value("confirms")
     assert "Mã tra cứu" not in review.text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("login", "act"), [("so-giao-duc", "withdraw"), ("so-noi-vu", "open_hold")])
+async def test_a_nomination_is_not_offered_to_leave_a_signed_decision(registrar, tmp_path, login, act):
+    draft = registrar.database.case_queries.get_decision("d-1")
+    url = f"/nominations/{draft.recipients[0].nomination_id}"
+    async with visit(await build_app(registrar.database, tmp_path / "store")) as visitor:
+        assert act in (await open_as(visitor, login, url)).acts
+        registrar.signed(draft)
+        assert act not in (await open_as(visitor, login, url)).acts
