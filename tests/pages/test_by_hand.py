@@ -184,7 +184,7 @@ async def draft_and_sign(browser: Browser, site: str) -> None:
         await officer.open("/decisions/new?award_id=provincial_emulation_flag")
         form = officer.page.locator("main form")
         await officer.send(form, {"signer_id": "pho-chu-tich"})
-        await officer.assert_sees("Đang trình ký")
+        await officer.assert_sees("Đang ký, ban hành")
     async with open_browser_as(browser, site, "pho-chu-tich") as signer:
         await signer.assert_sees("1 quyết định chờ ký")
         await signer.follow("Đọc và ký")

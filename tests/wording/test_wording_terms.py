@@ -96,8 +96,8 @@ QUOTED = {
 }
 """Where such a word stands all the same, and why."""
 
-UNDERSTOOD = "deed_asked."
-"""What people may call a deed when they ask for it; the service itself does not speak so."""
+UNDERSTOOD = ("deed_asked.", "exception_asked.", "noun_asked.", "search_words.")
+"""What people may call things when they search for them; the service itself does not speak so."""
 
 
 @cache

@@ -32,7 +32,7 @@ def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
             one.id: one for one in add_expected_prizes(ctx.container.paper_sources, drafts.values(), ctx.as_of_time)
         },
         next_cursor=page.next_cursor,
-        asked={name: params[name] for name in ("stage", "year", "award_id") if params.get(name)},
+        asked={name: params[name] for name in ("stage", "year", "award_id", "only") if params.get(name)},
         years=[(str(ctx.paper_numbering_year - back),) * 2 for back in range(YEARS_IN_FILTER)],
         awards=queries.list_award_ids_with_decisions(ctx.visibility),
         stages=LISTED_STAGES if ctx.visibility.is_provincial_staff else (),
@@ -46,7 +46,7 @@ def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
 def _parse_decision_filter(ctx: PageContext) -> DecisionFilter:
     params = ctx.query_params
     stage, year = find_choice(LISTED_STAGES, params.get("stage")), parse_year(params.get("year", ""))
-    return DecisionFilter(params.get("award_id", ""), stage, year, ctx.visibility)
+    return DecisionFilter(params.get("award_id", ""), stage, year, ctx.visibility, is_open=params.get("only") == "open")
 
 
 files_router = APIRouter(route_class=SnapshotRoute)

@@ -23,6 +23,14 @@ AWARD_WORD = "award_word"
 """A word such as “awards” or “got”. It means the action “awarded” only if the search names no other."""
 
 _CASE_FIELDS = ("unit_id", "bloc_id", "award_id", "year")
+_LISTS_BY_STATUS: Mapping[str | None, tuple[str, Terms, tuple[str, ...]]] = {
+    "open": ("/nominations", {"only": "open"}, _CASE_FIELDS),
+    "overdue": ("/nominations", {"only": "late"}, _CASE_FIELDS),
+    "unappraised": ("/nominations", {"stage": "in_appraisal"}, _CASE_FIELDS),
+    "unsigned": ("/decisions", {"stage": "in_signing"}, ("award_id", "year")),
+    "unissued": ("/decisions", {"only": "open"}, ("award_id", "year")),
+}
+"""The audit log has only what happened, so a search for what is waiting opens a list: its path, query and filters."""
 _ACTIONS_ON_DECISIONS = frozenset({*SIGNING_ACTIONS, "issued", "numbered"})
 """A decision belongs to no bloc, so a bloc does not filter these."""
 
@@ -95,8 +103,12 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
 
 def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
     action, wanted = terms.get("act"), terms.get("list")
-    if wanted == "open":
-        return "/nominations", {"only": terms.pop("list")} | _take(terms, *_CASE_FIELDS)
+    if wanted in _LISTS_BY_STATUS:
+        path, params, fields = _LISTS_BY_STATUS[wanted]
+        if "unit_id" in terms.keys() - fields:
+            return None  # the unit's cases show their status
+        del terms["list"]
+        return path, params | _take(terms, *fields)
     if wanted == "all":
         del terms["list"]
         if not (action or "period" in terms):

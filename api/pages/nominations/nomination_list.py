@@ -64,10 +64,16 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
 def _load_nomination_page(
     ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseIndexRow]:
-    """Load a page of nominations.
+    page = _load_rows_urgent_first(ctx, filters, order, cursor, limit)
+    if filters.on:
+        return page
+    return Page(ctx.container.case_queries.add_list_deadlines(page.items, ctx.visibility), page.next_cursor)
 
-    Unless a sort order or kind is given, open nominations for exceptional achievement come first.
-    """
+
+def _load_rows_urgent_first(
+    ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
+) -> Page[CaseIndexRow]:
+    """Unless a sort order or kind is given, put open nominations for exceptional achievement first."""
     page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
     if ctx.query_params.get("order") or filters.kind:
         return page

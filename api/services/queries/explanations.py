@@ -19,7 +19,7 @@ from suyton.domain.nomination.appraisal import (
 from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
 from suyton.domain.nomination.limits import find_task_deadline_clause
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Answer, Finding
 from suyton.domain.round.bloc_round import BlocRound
@@ -29,8 +29,6 @@ from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.ports import Rulebooks
 from suyton.wording import Language, Wording
-
-IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
 
 
 def explain_nomination_status(

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from api.services.queries.explanations import (
-    IN_ROUND_STAGES,
     list_nomination_and_parent_tasks,
     list_tasks_and_pending_votes,
 )
@@ -20,7 +19,7 @@ from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.fact_acts import FactAct
 from suyton.domain.round import bloc_round

@@ -53,7 +53,7 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall
     assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()
     (hashed,) = hall.casts()
     for page in (tab, other):
-        receipt = page.locator("aside", has_text="Biên nhận của tôi")
+        receipt = page.locator("aside", has_text="Biên nhận bỏ phiếu của tôi")
         assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
     assert hall.check_agreement() == 1
@@ -74,7 +74,7 @@ async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_pape
     await send(tab)
     await tab.get_by_role("status").wait_for()
     await tab.go_back()
-    await tab.locator("aside", has_text="Biên nhận của tôi").wait_for()
+    await tab.locator("aside", has_text="Biên nhận bỏ phiếu của tôi").wait_for()
     assert await tab.locator("#cast").count() == 0
     (hashed,) = hall.casts()
     assert hashed.entry.facts["paper"] in (await tab.locator("main").text_content() or "")

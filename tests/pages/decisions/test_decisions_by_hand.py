@@ -54,7 +54,7 @@ async def draft(browser: Browser, site: str) -> str:
         for name in UNITS.values():
             await form.get_by_label(name).check()
         await officer.send(form, {"signer_id": "pho-chu-tich"})
-        await officer.assert_sees("Đang trình ký")
+        await officer.assert_sees("Đang ký, ban hành")
         decision = officer.page.url.removeprefix(site)
         await officer.open(f"{decision}/recipients")
         await officer.assert_sees(*UNITS.values())
@@ -104,7 +104,7 @@ async def change(officer: Hand, act: str, typed: dict[str, str]) -> None:
     if await ticked.count():
         await ticked.first.check()
     await officer.send(form, typed)
-    await officer.assert_sees("Đang trình ký")
+    await officer.assert_sees("Đang ký, ban hành")
 
 
 async def sign(browser: Browser, site: str, kind: str) -> None:

@@ -178,7 +178,7 @@ async def test_a_decisions_cover_page_sums_it_up(app, populated):
 async def test_a_signed_decision_is_not_said_to_await_its_signature(visitor, populated):
     populated.signed(populated.database.case_queries.get_decision("d-1"))
     words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]
-    assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang trình ký" in words) == (True, True, False)
+    assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang ký, ban hành" in words) == (True, True, False)
 
 
 async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app, populated):

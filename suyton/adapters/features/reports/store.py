@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
+from functools import partial
 from itertools import pairwise
 from typing import Any
 
@@ -19,6 +20,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     build_nomination_conditions,
     choose_count_source,
     choose_current_or_past_table,
+    match_nominations_due_before,
 )
 from suyton.adapters.persistence.queries.tasks import IS_INVITATION, extract_case_type
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
@@ -327,9 +329,9 @@ def _count_overdue_by_month(session: Session, filters: NominationFilter, now: da
     starts = [datetime(first.year, first.month, 1, tzinfo=HANOI) for first in firsts]
     late = replace(filters, is_open=True, late=now)
     row = choose_current_or_past_table(late)
-    due = row.due_at
+    is_due_before = partial(match_nominations_due_before, late, row)
     counts = (
-        func.count().filter(due < end, *([due >= start] if start != starts[0] else []))
+        func.count().filter(is_due_before(end), *([~is_due_before(start)] if start != starts[0] else []))
         for start, end in zip(starts, [*starts[1:], now], strict=True)
     )
     found = session.execute(select(*counts).where(*build_nomination_conditions(late, row))).one()

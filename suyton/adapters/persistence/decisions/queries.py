@@ -32,6 +32,8 @@ class DecisionFilter:
     stage: DecisionStage | None = None
     year: int = 0
     visible_to: Visibility | None = None
+    is_open: bool = False
+    """Only decisions that are still to be signed or issued."""
     dated_in: int = 0
     """Only decisions whose own date is in this year."""
 
@@ -78,6 +80,8 @@ def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> lis
         conditions.append(DecisionRow.award_id == filters.award_id)
     if filters.stage:
         conditions.append(stage == filters.stage)
+    if filters.is_open:
+        conditions.append(stage.in_((DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED)))
     if filters.visible_to is not None:
         conditions.extend(build_visibility_conditions(filters.visible_to, DecisionRow))
     if filters.visible_to is not None and day is not None and not filters.visible_to.everything:

@@ -1,7 +1,7 @@
 """Filters, sorts and counts visible nominations from columns alone, since full states are slow to load."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
@@ -20,6 +20,7 @@ from suyton.adapters.persistence.queries.casework_filters import (
     select_assigned_nomination_ids,
     select_own_nomination_ids,
 )
+from suyton.adapters.persistence.queries.deadlines import match_due_before, select_list_deadline
 from suyton.adapters.persistence.queries.nominee_labels import read_nominee_labels
 from suyton.adapters.persistence.queries.tasks import build_recipient_filter
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -274,6 +275,19 @@ class CaseIndexQueries(Queries):
         with self._transactions.open_read_session() as session:
             return with_distinct_titles(session, map(build_case_index_row, session.scalars(statement)))
 
+    def add_list_deadlines(self, rows: Sequence[CaseIndexRow], visibility: Visibility) -> tuple[CaseIndexRow, ...]:
+        """Give each row the deadline of its round, sitting or decision, if that is earlier than its own."""
+        deadline = select_list_deadline(is_staff=visibility.is_provincial_staff)
+        open_ids = [one.id for one in rows if not one.is_closed]
+        found = (
+            dict(self._list_rows(select(NominationRow.id, deadline).where(NominationRow.id.in_(open_ids))))
+            if open_ids
+            else {}
+        )
+        return tuple(
+            replace(one, due_at=min(filter(None, (one.due_at, found.get(one.id))), default=None)) for one in rows
+        )
+
     def label_nominees(self, labels: Mapping[str, str]) -> dict[str, str]:
         """Return the labels, keyed by nomination id, with details added where two nominees have the same label."""
         with self._transactions.open_read_session() as session:
@@ -306,7 +320,7 @@ class CaseIndexQueries(Queries):
         open_filters = replace(filters, is_open=True)
         row = choose_current_or_past_table(open_filters)
         awaited = (
-            select(row.stage, func.count(), func.count().filter(row.due_at < now))
+            select(row.stage, func.count(), func.count().filter(match_nominations_due_before(filters, row, now)))
             .where(*build_nomination_conditions(open_filters, row))
             .group_by(row.stage)
         )
@@ -480,9 +494,9 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         achievement = row.state["achievement_id"].as_string()
         conditions.append(achievement == filters.achievement_id)
     if filters.late is not None:
-        conditions.append(row.due_at < filters.late)
+        conditions.append(match_nominations_due_before(filters, row, filters.late))
     if filters.due_from is not None:
-        conditions.append(row.due_at >= filters.due_from)
+        conditions.append(~match_nominations_due_before(filters, row, filters.due_from))
     if filters.awaits is not None:
         subjects = select(TaskRow.subject).where(build_recipient_filter(*filters.awaits, TaskRow))
         conditions.append(literal("nomination:").concat(row.id).in_(subjects))
@@ -494,6 +508,14 @@ def _build_non_count_table_filters(filters: NominationFilter, row: type[Nominati
         conditions.append(row.decided_at >= start_of_day(first))
         conditions.append(row.decided_at < start_of_day(following))
     return conditions
+
+
+def match_nominations_due_before(
+    filters: NominationFilter, row: type[NominationRow], time: datetime
+) -> ColumnElement[bool]:
+    if filters.on:  # only a nomination's own deadline is kept for past days
+        return row.due_at < time
+    return match_due_before(row, time, is_staff=(filters.visible_to or EVERYTHING).is_provincial_staff)
 
 
 def _build_officer_conditions(

@@ -207,7 +207,7 @@ def _build_round_result(row: RoundRow) -> Found:
 
 
 def _build_decision_result(row: DecisionRow) -> Found:
-    facts = {"number": row.number, "stage": row.stage, "kind": row.kind}
+    facts = {"number": row.number, "stage": row.stage, "kind": row.kind, "name": row.honoured_name}
     return Found("decision", row.id, row.title, facts)
 
 

@@ -3,6 +3,7 @@
 import csv
 import re
 from dataclasses import replace
+from datetime import timedelta
 from html import unescape
 from io import BytesIO, StringIO
 
@@ -10,7 +11,9 @@ import pytest
 from openpyxl import load_workbook
 from sqlalchemy import update
 
+from api.services.queries.explanations import map_nomination_and_parent_tasks
 from suyton.adapters.features.reports.store import Pace
+from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.decision.issue import with_recipients
 from suyton.domain.nomination.procedure import NominationStage
@@ -64,6 +67,28 @@ async def test_four_figures_come_first_and_agree_with_their_lists(visitor, login
     assert (await visitor.get(url)).text.count(f"{money}<") == 2 * awards, "the sum, and its only row"
     for count, url in totals.values():
         assert f" {count} đề nghị" in (await open_page(visitor, url)).words, url
+
+
+def test_a_case_is_overdue_if_its_own_page_shows_an_overdue_task(populated):
+    queries, later = populated.database.case_queries, populated.now + timedelta(days=90)
+    cases = queries.list_nominations(NominationFilter(is_open=True), limit=500).items
+    deadlines = {
+        chain: min((one.until for one in tasks if one.until and not one.subject.startswith("ballot:")), default=None)
+        for chain, tasks in map_nomination_and_parent_tasks(queries, cases, EVERYTHING).items()
+    }
+    overdue = {chain: until for chain, until in deadlines.items() if until and until < later}
+    rows = queries.list_nomination_rows(NominationFilter(is_open=True, late=later), limit=500).items
+    assert {one.chain for one in rows} == overdue.keys()
+    assert {one.stage for one in rows} >= {NominationStage.IN_COUNCIL, NominationStage.IN_SIGNING}
+    assert {one.chain: one.due_at for one in queries.add_list_deadlines(rows, EVERYTHING)} == overdue
+    assert sum(one.late for one in queries.compute_statistics(NominationFilter(), later, ()).late) == len(overdue)
+
+
+async def test_the_decisions_that_are_not_issued_can_be_listed(visitor):
+    await sign_in(visitor, "kiem-toan")
+    every, unissued = [set((await open_page(visitor, f"/decisions{one}")).links) for one in ("", "?only=open")]
+    assert "/decisions/d-0" in every - unissued
+    assert any(one.startswith("/decisions/d-") for one in unissued)
 
 
 async def test_a_year_without_awards_stays_on_the_axis(visitor):

@@ -1,0 +1,31 @@
+"""A nomination is overdue if it has an overdue task, or waits for a round, sitting or decision that has one."""
+
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, case, func, literal, or_, select
+
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
+
+
+def match_due_before(row: type[NominationRow], time: datetime, *, is_staff: bool) -> ColumnElement[bool]:
+    """Match today's nominations that wait for a task which is due before this time."""
+    due_lists = select(TaskRow.subject).where(TaskRow.until < time)
+    return or_(row.due_at < time, _build_awaited_chain(row, is_staff=is_staff).in_(due_lists))
+
+
+def select_list_deadline(*, is_staff: bool) -> ColumnElement[datetime | None]:
+    """Select the earliest deadline of the round, sitting or decision that a nomination waits for."""
+    chain = _build_awaited_chain(NominationRow, is_staff=is_staff)
+    return select(func.min(TaskRow.until)).where(TaskRow.subject == chain).scalar_subquery()
+
+
+def _build_awaited_chain(row: type[NominationRow], *, is_staff: bool) -> ColumnElement[str]:
+    """Only the province's central offices may see the tasks of a sitting or a decision."""
+    in_round = row.stage.in_(IN_ROUND_STAGES), literal("round:").concat(row.round_id)
+    central = (
+        (row.stage == NominationStage.IN_COUNCIL, literal("sitting:").concat(row.sitting_id)),
+        (row.stage == NominationStage.IN_SIGNING, literal("decision:").concat(row.decision_id)),
+    )
+    return case(in_round, *(central if is_staff else ()), else_="")
