@@ -21,6 +21,11 @@ Terms = dict[str, str]
 NEGATION = "negation"
 AWARD_WORD = "award_word"
 """A word such as “awards” or “got”. It means the action “awarded” only if the search names no other."""
+DECISION_WORD = "decision_word"
+"""The word “decision”. It opens the list of decisions only if that list has all the other terms."""
+_DECISION_LIST_TERMS = frozenset({DECISION_WORD, AWARD_WORD, "list", "award_id", "year"})
+_OPTIONAL_TERMS = frozenset({AWARD_WORD, DECISION_WORD, "why"})
+"""These say little beside other terms, so they are not reported as unused."""
 
 _CASE_FIELDS = ("unit_id", "bloc_id", "award_id", "year")
 _LISTS_BY_STATUS: Mapping[str | None, tuple[str, Terms, tuple[str, ...]]] = {
@@ -60,7 +65,7 @@ def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSear
     parsed = _parse(ctx, text)
     terms = _replace_number_with_decision(ctx, parsed.values)
     following = [] if _asks_why_of_case(terms) else parsed.list_fields_after(NEGATION)
-    negated = next((one for one in following if one in terms and one != "why"), "")
+    negated = next((one for one in following if one in terms and one not in {"why", DECISION_WORD}), "")
     if negated and not terms.keys() & {*CASE_PARAMS} - {negated}:
         words = [word for word, _ in parsed.words[-len(following) :]]
         end = len(following) - following[::-1].index(negated)
@@ -70,7 +75,7 @@ def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSear
         )
     terms.pop(negated, None)
     path, params = _choose_page(ctx, terms)
-    unused = {UNKNOWN, negated, *following[:1], *terms.keys() - {AWARD_WORD, "why"}}
+    unused = {UNKNOWN, negated, *following[:1], *terms.keys() - _OPTIONAL_TERMS}
     search = {"question": text, "unused": ", ".join(parsed.list_phrases(unused))}
     return ResolvedSearch(_build_url(path, params | search), is_understood=bool(params) or path != "/history")
 
@@ -103,7 +108,9 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
 
 def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
     action, wanted = terms.get("act"), terms.get("list")
-    if wanted in _LISTS_BY_STATUS:
+    if DECISION_WORD in terms and wanted in {None, "open"} and terms.keys() <= _DECISION_LIST_TERMS:
+        return "/decisions", _take(terms, "award_id", "year") | ({"only": terms.pop("list")} if wanted else {})
+    if wanted in _LISTS_BY_STATUS and action != "assigned":
         path, params, fields = _LISTS_BY_STATUS[wanted]
         if "unit_id" in terms.keys() - fields:
             return None  # the unit's cases show their status
@@ -168,6 +175,8 @@ def _take_without_dates(terms: Terms, *names: str) -> Terms:
 
 # --- the terms of a search ------------------------------------------------------------------------
 
+_SETBACKS = ("returned", "refused", "cancelled")
+"""These win over another action: “which appraisals were refused” must not list those that passed."""
 _IGNORED = re.compile(r"\b(?:kh[oô]ng|ch[uư]a)(?=\s*(?:[,.;?!]|$))|['’]s\b|\bno\.?\s*(?=\d)", re.IGNORECASE)
 """Words that only look like a negation, at the end of a clause or before a number, and the English possessive."""
 
@@ -183,6 +192,9 @@ def _parse(ctx: PageContext, text: str) -> ParsedSearch:
 
     known = _map_search_terms_by_field(ctx)
     parsed = parse(known)
+    setbacks = {**known, "act": [one for one in known["act"] if one[0] in _SETBACKS]}
+    if parsed.list_phrases() and "act" in (of_setback := parse(setbacks)).values:
+        known, parsed = setbacks, of_setback
     if honoured := _find_recipients_in_search(ctx, parsed):
         parsed = parse({**known, "honoured": honoured})
     return parsed
@@ -271,6 +283,7 @@ def _map_search_terms_by_field(ctx: PageContext) -> dict[str, Names]:
         "noun": list_asked("noun_asked"),
         "why": _list_words(ctx, "search_words", {"why": "yes"}),
         AWARD_WORD: _list_words(ctx, "search_words", {"awards": "yes"}),
+        DECISION_WORD: _list_words(ctx, "search_words", {"decisions": "yes"}),
         NEGATION: _list_words(ctx, "search_words", {"negations": ""}),
         UNKNOWN: _list_words(ctx, "search_words", {"false_matches": ""}),
     }
