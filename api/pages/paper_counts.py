@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from datetime import timedelta
 from functools import partial
-from typing import Any
 
 from fastapi import APIRouter
 from starlette.responses import Response
@@ -115,10 +114,9 @@ def _render_page(
     enter, confirm, refuse = SITTING_REQUESTS if isinstance(case, Sitting) else ROUND_REQUESTS
     voters, former = _list_present_and_former_voters(ctx, case) if isinstance(case, Sitting) else ([], [])
     names = ("held_at", "ballot_papers", "present", "written_opinions")
-    defaults: dict[str, Any] = {"present": [id_ for id_, _ in voters], "written_opinions": 0}
     entry = FormOptions(
         {"present": [*voters, *former]},
-        {name: getattr(pending, name) for name in names} if pending else defaults,
+        {name: getattr(pending, name) for name in names} if pending else {"written_opinions": 0},
         papers=[FileField("ballot_minutes", not pending, pending.minutes.name if pending else "")],
         required={"reason": True},
         hidden=["votes"] if open_dossiers else ["votes", "reason"],
@@ -132,6 +130,9 @@ def _render_page(
         "ballot/paper_count.html",
         case_url=build_case_url(case.chain),
         case_title=case.name if isinstance(case, Sitting) else f"{case.bloc_name}, {case.year}",
+        sitting=case if isinstance(case, Sitting) else None,
+        everyone=voters,
+        former=former,
         pending=pending if may_act else None,
         attended=[name for id_, name in (*voters, *former) if pending and id_ in pending.present],
         entered={one.nomination_id: one for one in pending.votes} if pending else {},

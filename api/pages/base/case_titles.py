@@ -52,7 +52,7 @@ class CaseTitles:
                 key = _DECISION_TITLE_KEYS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
                 return say(key, title=self._found[chain].title, **facts)
             case "sitting" if facts:
-                return say("page.history.sitting", day=self._words.to_hanoi_date(facts["meets_at"]))
+                return say("page.history.sitting", time=facts["meets_at"])
             case "round":
                 year, _, bloc_id = subject.partition(".")
                 return say("page.history.round", year=year, bloc=names.get_bloc_name(bloc_id))

@@ -438,7 +438,7 @@ class PageContext(PageFormatter):
                 )
             if case_type == "sitting":
                 sitting = get_visible_sitting(queries, self.visibility, subject)
-                return self.say("page.history.sitting", day=self.to_hanoi_date(sitting.meets_at))
+                return self.say("page.history.sitting", time=sitting.meets_at)
             return queries.get_round(subject).bloc_name if case_type == "round" else ""
         except Unknown:
             return ""

@@ -51,7 +51,11 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
-from suyton.domain.sitting.vote_entitlement import leaves_out_silent_members, list_seats_owing_opinion
+from suyton.domain.sitting.vote_entitlement import (
+    leaves_out_silent_members,
+    list_seats_asked_in_writing,
+    list_seats_owing_opinion,
+)
 from suyton.wording.counts import format_count_check_result, format_vote_arithmetic
 
 
@@ -140,6 +144,7 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
         ties_by_scores=[*ties.list_ties_settled_by_scores(view.tally, ballot.rules)] if view.tally else [],
         entries=entries,
         opinions_due_at=_find_opinion_deadline(sitting) if sitting else None,
+        in_writing=len(list_seats_asked_in_writing(sitting)) if sitting else 0,
         receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
     )
 

@@ -1,7 +1,7 @@
 """A vote on paper is entered and confirmed on its page, and is then marked wherever its count is shown."""
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from io import BytesIO
 
 import pytest
@@ -82,6 +82,8 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
     round_ = populated.record_and_reload(record_ballot_tally(round_, tally, populated.act(SYSTEM_ACTOR)))
     for page in (url, f"{url}/ballots", f"{url}/papers", f"/nominations/{case.id}/votes"):
         assert MARK in (await open_page(visitor, page)).text, page
+
+    assert f"{units} phiếu đồng ý" in (await open_page(visitor, url)).words
 
     populated.process(case, NominationAct.PLACE_ON_SLATE)
     pass_on_results(populated, round_outcomes.list_acts_on_count(round_, tally))
@@ -167,3 +169,19 @@ async def test_a_councils_vote_is_not_older_than_the_achievements_that_it_judged
         await enter(2022, 12, 31)
     assert refusal.value.facts["first"] == "2023-01-01"
     assert (await enter(2023, 1, 1)).paper_counts
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("days_early", [0, 6])
+async def test_nobody_arrives_ticked_and_a_vote_before_the_convened_day_is_pointed_out(visitor, populated, days_early):
+    name = f"early-{days_early}"
+    sitting, _ = populated.convene(name, [store_appraised(populated, name, "Sở Y tế")])
+    form = (await open_as(visitor, "thu-ky", f"/sittings/{name}/paper-count")).form("enter_paper_count")
+    assert not form.untouched.get("present")
+    held_at = sitting.stage_since
+    meets_at = held_at + timedelta(days=days_early, minutes=10)
+    sitting = populated.done(sitting, of_sitting.Postpone(populated.actor("thu-ky"), meets_at, "Đổi lịch"))
+    populated.done(sitting, build_council_entry(populated, sitting, held_at))
+    for login, path in (("thu-ky", ""), ("so-noi-vu", "/paper-count")):
+        page = await open_as(visitor, login, f"/sittings/{name}{path}")
+        assert ("sớm hơn ngày họp" in page.words) is bool(days_early)

@@ -164,3 +164,9 @@ async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visito
 async def test_scores_that_all_agree_are_shown_without_a_word_of_differences(visitor):
     for query in ("", "?wall=1"):
         assert "khác nhau" not in (await open_as(visitor, "so-y-te", f"/rounds/2024.vhxh/scores{query}")).words
+
+
+async def test_an_empty_sheet_does_not_speak_of_replacing_one(visitor):
+    page = await open_as(visitor, AWAITED, f"/rounds/{ROUND}/sheets/{AWAITED}")
+    assert "Nhập điểm từng tiêu chí" in page.words
+    assert "thay phiếu cũ" not in page.words

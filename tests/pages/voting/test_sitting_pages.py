@@ -144,10 +144,10 @@ async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(reg
 
 
 @pytest.mark.parametrize("sitting_id", ["s-0", "s-1"])
-async def test_a_sitting_is_titled_by_its_day_and_its_groups_have_no_numbers(visitor, sitting_id):
+async def test_a_sitting_is_titled_by_its_time_and_its_groups_have_no_numbers(visitor, sitting_id):
     await sign_in(visitor, "thu-ky")
     html = (await visitor.get(f"/sittings/{sitting_id}")).text
-    assert re.search(r"<h1>Phiên họp ngày [\d/]+</h1>", html)
+    assert re.search(r"<h1>Phiên họp ngày [^<]*\d:\d\d[^<]*</h1>", html)
     groups = [re.sub("<.*?>", "", one) for one in re.findall('scope="rowgroup".*?>(.*?)</th>', html, re.DOTALL)]
     assert groups
     assert not re.search(r"\d", "".join(groups))

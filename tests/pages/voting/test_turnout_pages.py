@@ -94,4 +94,5 @@ async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):
 
 async def test_the_ballot_says_that_its_count_waits_for_written_opinions(visitor, populated):
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
-    assert "còn chờ ý kiến bằng văn bản" in (await open_as(visitor, "thu-ky", f"/ballots/{ballot_id}")).words
+    page = await open_as(visitor, "thu-ky", f"/ballots/{ballot_id}")
+    assert "còn chờ ý kiến bằng văn bản (2 thành viên vắng mặt" in page.words
