@@ -18,7 +18,9 @@ async def test_a_round_without_nominations_says_so_and_offers_no_ballot(visitor,
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2023.kinh-te")
     assert "Chưa có đề nghị nào để bỏ phiếu" in page.words
     assert page.acts & {"open_ballot", "report_round"} == {"report_round"}
-    assert "/paper-count" not in (await visitor.get("/rounds/2023.kinh-te")).text
+    html = (await visitor.get("/rounds/2023.kinh-te")).text
+    assert "/paper-count" not in html
+    assert html.count('<li class="done"') == 4  # the cross-checks are over, although nobody made one
 
 
 @pytest.mark.parametrize("leaves_one_out", [False, True])

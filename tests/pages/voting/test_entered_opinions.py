@@ -4,7 +4,6 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
-from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from tests.domain.cases import build_document
 from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
@@ -17,6 +16,10 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, r
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
     assert "đã rút" not in page.text
+    page = await open_as(clerk, "thu-ky", f"/sittings/s-1/opinion?member={member}")
+    assert "Có thể xóa ý kiến này" in page.words
+    assert "không thể sửa" not in page.words
+    assert "Xem lại phiếu" not in page.words
     entry = RecordOpinion(secretary, member, {}, build_document("written_opinion"), rest=Choice.YES)
     populated.done(populated.database.case_queries.get_sitting("s-1"), entry)
 
@@ -27,11 +30,3 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, r
     page = await open_as(clerk, member, "/sittings/s-1/opinion")
     assert "sẽ thay thế ý kiến đó" in page.text
     assert "give_opinion" in page.acts
-
-
-async def test_the_office_is_not_told_that_an_entered_opinion_is_its_own_final_vote(visitor, populated):
-    seat, *_ = list_seats_owing_opinion(populated.database.case_queries.get_sitting("s-1"))
-    page = await open_as(visitor, "thu-ky", f"/sittings/s-1/opinion?member={seat.account_id}")
-    assert "Có thể xóa ý kiến này" in page.words
-    assert "không thể sửa" not in page.words
-    assert "Xem lại phiếu" not in page.words
