@@ -116,8 +116,15 @@ for (const box of document.querySelectorAll("input[data-stays-off]")) {
   box.addEventListener("change", () => sessionStorage.setItem(box.name, box.checked));
 }
 
-// An act's form comes into sight when the user unfolds it.
+// An act's form comes into sight when the user unfolds it. A side panel scrolls alone, so that the title stays.
+function bringIntoSight(act) {
+  const panel = act.closest(".stay");
+  if (!panel || getComputedStyle(panel).position !== "sticky") return act.scrollIntoView({ block: "nearest" });
+  const [inner, outer] = [act.getBoundingClientRect(), panel.getBoundingClientRect()];
+  const hiddenBelow = Math.max(0, inner.bottom - Math.min(outer.bottom, innerHeight));
+  panel.scrollBy(0, Math.min(hiddenBelow, inner.top - outer.top));
+}
 document.addEventListener("click", ({ target }) => {
   const act = target.closest("details.act:not([open]) > summary")?.parentElement;
-  if (act) requestAnimationFrame(() => act.scrollIntoView({ block: "nearest" }));
+  if (act) requestAnimationFrame(() => bringIntoSight(act));
 });

@@ -62,7 +62,7 @@ class Wording:
         for language, new in terms.items():
             if not new.items() <= self.sentences[language].items():
                 self.sentences[language] = {**self.sentences[language], **new}
-                self._speakers[language] = _MessageFormatter(self.sentences[language], language)
+                self._speakers[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
 
     def has_message(self, language: Language, key: str) -> bool:
         return key in self.sentences[language]
@@ -92,7 +92,7 @@ class Wording:
 
     def _get_formatter(self, language: Language) -> "_MessageFormatter":
         if language not in self._speakers:
-            self._speakers[language] = _MessageFormatter(self.sentences[language], language)
+            self._speakers[language] = _MessageFormatter(self.sentences[language], language, self.sentences["vi"])
         return self._speakers[language]
 
     def get_label(self, language: Language, vocabulary: str, code: str) -> str:
@@ -103,8 +103,9 @@ class Wording:
 class _MessageFormatter(string.Formatter):
     """Fills placeholders from facts only; the format after the colon names a vocabulary."""
 
-    def __init__(self, terms: Terms, language: Language) -> None:
+    def __init__(self, terms: Terms, language: Language, stored_terms: Terms) -> None:
         self._terms = terms
+        self._stored_terms = stored_terms
         self._language = language
 
     def get_field(self, name: str, args: Sequence[Any], facts: Mapping[str, Any]) -> Any:
@@ -146,7 +147,22 @@ class _MessageFormatter(string.Formatter):
 
     def _translate_stored_reason(self, text: str) -> str:
         found = parse_system_written_reason(text)
-        return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else text
+        if not found:
+            return text
+        code, facts = found
+        if "papers" in facts:
+            facts = {**facts, "papers": self._replace_paper_names_with_kinds(facts["papers"])}
+        return self.vformat(self._terms[f"retold.{code}"], (), facts)
+
+    def _replace_paper_names_with_kinds(self, names: str) -> str:
+        """Turn a stored list of Vietnamese names into kinds of paper; a name that a person typed stays."""
+        kinds = {
+            name: key.removeprefix("paper.") for key, name in self._stored_terms.items() if key.startswith("paper.")
+        }
+        listed = f", {names}, "
+        for name in sorted(kinds, key=len, reverse=True):  # a name may contain a comma
+            listed = listed.replace(f", {name}, ", f", {kinds[name]}, ")
+        return listed[2:-2]
 
     def _format_number_or_date(self, value: Any, format_name: str) -> str:
         if format_name in {"number", "amount"}:

@@ -23,6 +23,7 @@ FACTS = {
     "cast": 9,
     "quorum": 12,
     "reason": "Bão lớn",
+    "papers": "Tờ trình",
 }
 
 
@@ -66,6 +67,10 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
         ),
         ("Hoãn phiên họp: không đủ số thành viên dự họp", "Sitting postponed: too few members attended"),
         ("Hoãn phiên họp: Trùng kỳ họp HĐND", "Sitting postponed: Trùng kỳ họp HĐND"),
+        (
+            "Cần bổ sung hoặc làm lại: Báo cáo thành tích, Xác nhận thuế năm 2023.",
+            "To be added or made again: Achievement report, Xác nhận thuế năm 2023.",
+        ),
         ("Đơn vị xin rút.", "Đơn vị xin rút."),
     ],
 )

@@ -402,8 +402,7 @@ class NominationView:
 
     @property
     def missing_paper_kinds(self) -> list[str]:
-        lacking = list_missing_papers(self.nomination, self._ctx.container.rulebooks)
-        return list(dict.fromkeys((*self.nomination.to_bring, *lacking)))
+        return list(list_missing_papers(self.nomination, self._ctx.container.rulebooks))
 
     @property
     def latest_outcome(self) -> str:

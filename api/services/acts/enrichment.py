@@ -81,7 +81,7 @@ class RequestEnricher:
             case DestroyDossier() | RecordHigherDecision() as request:
                 return await run_in_threadpool(self._add_retention_or_forwarding_date, act, request)
             case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
-                reason = self.papers.wording.format_message("vi", "to_bring.reason", papers=", ".join(papers))
+                reason = self.papers.wording.format_message("vi", "retold.papers_to_bring", papers=", ".join(papers))
                 return replace(request, reason=reason)
             case SetDayOfReceipt() | Resubmit() as request if await self.sender.find_receipt_async(act) is None:
                 return await run_in_threadpool(self._enrich_from_audit_log, act, request)

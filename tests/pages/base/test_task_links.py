@@ -6,7 +6,7 @@ from urllib.parse import urldefrag, urljoin
 import httpx
 import pytest
 
-from api.web.templating import build_task_url
+from api.web.templating import build_case_url, build_task_url
 from tests.factories.populated import AWAITED, BY_TABLE
 from tests.pages.page_checks import LOGINS
 from tests.pages.page_reading import read_page
@@ -39,3 +39,12 @@ async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
     url, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
     assert url == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
     assert "submit_self_sheet" in read_page(answer.text).acts
+
+
+async def test_a_name_in_the_queue_opens_its_case_and_the_button_names_the_task(visitor, populated):
+    await sign_in(visitor, "so-noi-vu")
+    tasks = populated.database.case_queries.list_user_tasks(populated.actor("so-noi-vu"), populated.now)
+    task = next(one for one in tasks if one.act == "place_on_agenda")
+    html = (await visitor.get("/tasks", params={"act": task.act}, headers={"Accept-Language": "en"})).text
+    assert f'<th scope="row"><a href="{build_case_url(task.subject)}">' in html
+    assert "Open the case" not in html

@@ -8,6 +8,7 @@ import pytest
 from api.web.templating import build_task_url
 from suyton.wording import Wording
 from tests.architecture.source import ROOT
+from tests.factories.blanks import MERIT
 from tests.fixtures.browser import window
 from tests.pages.signing_in import enter
 from tests.support.not_run import needs_chromium
@@ -16,7 +17,7 @@ FRAGMENT_AFTER_PATH = re.compile(r"""(?:[\w}]|~ ")#([a-z{][^"]*)""")
 VARIABLE_ACT = re.compile(r"\{+ ?(\w+\.)?(act|step) ?\}+")
 CITED_PLACES = ("entry-", "find", "bases")
 """A link that cites one entry, ballot paper or paragraph of a long page is meant to scroll to it."""
-SAME_PAGE = ("fitting", "table", "peek")
+SAME_PAGE = ("table", "peek")
 """These reload the page that the user is working on, and keep the place."""
 
 
@@ -53,3 +54,17 @@ async def test_a_task_opens_with_the_title_in_sight_and_its_form_unfolded(browse
             assert await page.locator("h1").evaluate(IS_IN_SIGHT), url
             if act := urldefrag(page.url).fragment:
                 assert await page.locator(f"form#{act}").is_visible(), url
+
+
+@pytest.mark.exhaustive
+@needs_chromium
+async def test_unfolding_a_form_in_the_side_panel_keeps_the_nominee_in_sight(browser, site):
+    async with window(browser, site, width=1280, height=600, script=True) as page:
+        await enter(page, "so-noi-vu")
+        await page.goto(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")
+        await page.locator(".split.case").evaluate("one => one.style.minHeight = '200vh'")  # as with a long paper
+        for act in ("return_for_supplement", "pass_appraisal"):
+            await page.locator(f"summary:has(+ #{act})").dispatch_event("click")
+            await page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
+            assert await page.evaluate("scrollY") == 0, act
+            assert await page.locator(f"summary:has(+ #{act})").evaluate(IS_IN_SIGHT), act

@@ -8,7 +8,9 @@ import pytest
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.factories.blanks import MERIT
+from tests.pages.page_reading import read_page, without_papers
 from tests.pages.signing_in import open_as
+from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
@@ -77,3 +79,16 @@ async def test_a_reworded_summary_is_pointed_out(visitor, populated):
     words = (await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")).words
     assert "Nội dung đã sửa: tóm tắt thành tích" in words
     assert "Giúp 200 trẻ em." in words
+
+
+async def test_a_paper_that_is_asked_for_again_is_not_missing_and_a_new_file_says_what_it_replaces(
+    visitor, populated, files
+):
+    case = send_again(populated, "cao-dang", (files["old"],))
+    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu", (REPORT,)))
+    page = await open_as(visitor, "cao-dang", f"/nominations/{case.id}")
+    assert "Thiếu Báo cáo thành tích" not in page.words
+    form, upload = page.form("resubmit"), {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
+    answer = await visitor.post(form.action, data=without_papers(form.untouched) | {"review": "look"}, files=upload)
+    assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words
+    assert f'name="remove" value="{REPORT}' not in answer.text

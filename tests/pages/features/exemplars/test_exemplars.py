@@ -289,6 +289,8 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert "phải được khen thưởng trước" in (await visitor.post(form.action, data=sent)).text
     sent["honours"] = "ban-dan-toc"
     assert (await visitor.post(form.action, data=sent)).status_code == 303
+    ended = (await open_page(visitor, f"/movements/{MOVEMENT}")).words
+    assert ("Hết nhận đăng ký" in page.words, "Hết nhận đăng ký" in ended) == (True, False)
     assert awaited(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
     summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
     case = awarded(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
