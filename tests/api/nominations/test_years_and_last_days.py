@@ -89,7 +89,7 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
     assert "năm học 2025-2026" in form
     assert "10/07/2026" in form
     start = (await open_page(client_without_temporal, "/proposals")).words
-    assert "cả năm, năm học 2025-2026" in start
+    assert "2026 / năm học 2025-2026" in start
     assert "Công trạng, năm học 2025-2026" in start
     stored = samples.store(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
     listed = await open_as(client_without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
