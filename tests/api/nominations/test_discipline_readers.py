@@ -37,7 +37,7 @@ def record_facts(database, subject_id: str, *facts) -> None:
 
 
 async def propose_person(client, stage: str):
-    person = {"subject_name": "Hà Văn Kỷ", "subject_id": f"ky-{make_unique_key()[:8]}", "post": "Chuyên viên"}
+    person = {"subject_name": "Hà Văn Kỷ", "subject_id": f"ky-{make_unique_key()}", "post": "Chuyên viên"}
     return await create_nomination_at(client, stage, subject_kind="individual", honorific="mr", **person)
 
 

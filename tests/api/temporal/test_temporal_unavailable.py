@@ -9,7 +9,7 @@ from tests.support.in_process import build_app, visit
 
 pytestmark = pytest.mark.slow
 
-YEAR = 2021
+YEAR = 2025
 OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
 
 
