@@ -86,7 +86,7 @@ def _has_filters_besides(ctx: PageContext, *names: str) -> bool:
 def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
     """List every year from the first award to the year under review, also those without awards."""
     last = max((*figures.years, min(ctx.year, (ctx.on or ctx.today).year)))
-    return range(min(figures.years, default=last), last + 1)[-YEARS_ON_AXIS:]
+    return range(min((*figures.years, figures.year)), last + 1)[-YEARS_ON_AXIS:]
 
 
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:
@@ -189,7 +189,7 @@ def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) 
     bars = []
     for name, row in rows.items():
         ages = (
-            ("month", "green", sum(one.under_a_month for one in row)),
+            ("month", "pale", sum(one.under_a_month for one in row)),
             ("quarter", "blue", sum(one.under_three for one in row)),
             ("longer", "late", sum(one.longer for one in row)),
         )

@@ -70,7 +70,7 @@ def parse_nomination_filter(
         subject_kind=find_choice(SubjectKind, params.get("subject_kind")),
         occupation=find_choice(Occupation, params.get("occupation")),
         counted=(counted.row, counted.column) if counted else (),
-        decided=get_reporting_period(counted.year) if counted else None,
+        decided=get_reporting_period(counted.year) if counted else parse_period(params.get("decided", "")),
         text=params.get("text", "")[:MAX_SEARCH_LENGTH],
         is_open=only in {"open", "late"},
         late=min(as_of, due_before or as_of) if only == "late" else due_before,
@@ -82,6 +82,15 @@ def parse_nomination_filter(
         on=on,
         is_credited=params.get("credited") == "yes",
     )
+
+
+def parse_period(text: str) -> tuple[date, date] | None:
+    """Parse a first and a last day, as in `2027-01-01/2027-12-31`; return None if they are invalid."""
+    try:
+        first, last = map(date.fromisoformat, text.split("/"))
+    except ValueError:
+        return None
+    return (first, last) if date.min.year < first.year <= last.year < date.max.year else None
 
 
 def parse_past_day(text: str, now: datetime) -> date | None:

@@ -80,7 +80,7 @@ def load_cases_answer(ctx: PageContext, entries: Sequence[SealedEntry]) -> Cases
         for one in cases
         if "why" in params
     }
-    asks_who_approved = (action or params.get("about")) in {"approved", "awarded"}
+    asks_who_approved = (action or params.get("about")) == "approved"
     return CasesAnswer(
         tuple(ctx.load_case_summaries(cases).values()),
         explanations,

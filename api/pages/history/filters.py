@@ -44,6 +44,7 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     "proposed": ("unit:nomination:proposed", "unit:nomination:resubmitted"),
     "withdrawn": ("unit:nomination:withdrawn",),
     "appraised": ("standing:nomination:appraised",),
+    "reviewed": ("standing:nomination:appraised", "standing:nomination:returned", "standing:nomination:refused"),
     "voted": ("voter:ballot:cast", "council:opinion:given", *COLLECTIVE_RESULT_TAGS),
     "scored": ("unit:score:submitted", "bloc:score:cross_checked", *_ADOPTED_SCORE_TAGS),
     "adopted": _ADOPTED_SCORE_TAGS,

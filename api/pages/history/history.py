@@ -193,7 +193,7 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
     The result reads as an answer, so a search with unused words gets none unless it names a case.
     """
     action = params.get("about") or params.get("act", "")
-    if params.get("about") == "voted":  # ballot papers belong to no case, so the cases' summaries answer this
+    if params.get("about") == "voted" or action == "awarded":  # the cases' summaries name the votes and recipients
         return None
     if ctx.unused_search_words and not params.get("about"):
         return None

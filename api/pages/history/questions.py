@@ -11,6 +11,7 @@ from api.pages.base.context import PageContext
 from api.pages.history.answers import Topic
 from api.pages.history.filters import CASE_PARAMS, SIGNING_ACTIONS, TAGS_BY_ACTION, find_whole_year
 from api.services.queries.history_search import FILLER, UNKNOWN, Names, ParsedSearch, extract_first_year, parse_search
+from suyton.domain.authority import Role
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.text.short_forms import ALIASES_BY_CODE
 from suyton.wording import LANGUAGES, Language
@@ -38,6 +39,8 @@ _LISTS_BY_STATUS: Mapping[str | None, tuple[str, Terms, tuple[str, ...]]] = {
 """The audit log has only what happened, so a search for what is waiting opens a list: its path, query and filters."""
 _ACTIONS_ON_DECISIONS = frozenset({*SIGNING_ACTIONS, "issued", "numbered"})
 """A decision belongs to no bloc, so a bloc does not filter these."""
+_ACTIONS_THAT_NAME_OTHERS = frozenset({"assigned", "signed_for", "awarded", "proposed"})
+"""In “who authorised the vice-chairman”, the role is not that of the person who acted."""
 
 
 @dataclass(frozen=True)
@@ -101,7 +104,8 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
         terms["act"] = "adopted"  # the conference changes a score by adopting another
     if terms.get("ask") == Topic.ALTERED:
         return "/history", _take(terms, "ask")
-    is_about_many = not (terms.keys() & {"honoured", "chain", "person"} or _asks_why_of_case(terms))
+    is_explained = _asks_why_of_case(terms) and ("act" in terms or "exception" not in terms)
+    is_about_many = not (terms.keys() & {"honoured", "chain", "person"} or is_explained)
     page = (_choose_exceptions_page(ctx, terms) or _choose_overview_page(terms)) if is_about_many else None
     return page or ("/history", _take_audit_filters(terms))
 
@@ -125,7 +129,9 @@ def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
         return "/history", _take_without_dates(terms, "ask", "unit_id", "award_id", "year")
     elif not action and wanted == "figures" and "unit_id" not in terms:
         del terms["list"]
-        return "/statistics", _take_without_dates(terms, *_CASE_FIELDS)
+        if all(terms.get("period", "").split("/")):  # the statistics go by award year, not by the decision's day
+            return "/nominations", {"stage": "honoured", "decided": terms.pop("period")} | _take(terms, *_CASE_FIELDS)
+        return "/statistics", _take(terms, *_CASE_FIELDS)
     return None
 
 
@@ -152,6 +158,8 @@ def _take_audit_filters(terms: Terms) -> Terms:
     if action not in _ACTIONS_ON_DECISIONS:
         params |= _take(terms, "bloc_id")
     if not params.keys() & {*CASE_PARAMS}:
+        if action not in _ACTIONS_THAT_NAME_OTHERS:
+            params |= _take(terms, "role")
         return params | ({"act": action} if action else _take(terms, "noun"))
     # A case's summary has its status and its prize. Its whole history is listed, and the action is highlighted.
     _take(terms, "list")
@@ -281,6 +289,10 @@ def _map_search_terms_by_field(ctx: PageContext) -> dict[str, Names]:
         "exception": list_asked("exception_asked"),
         "list": list_asked("list_asked"),
         "noun": list_asked("noun_asked"),
+        "role": [
+            *list_asked("role_asked"),
+            *((Role.STANDING_OFFICER, one.standing_body_name) for one in ctx.name_lookup.provinces_by_id.values()),
+        ],
         "why": _list_words(ctx, "search_words", {"why": "yes"}),
         AWARD_WORD: _list_words(ctx, "search_words", {"awards": "yes"}),
         DECISION_WORD: _list_words(ctx, "search_words", {"decisions": "yes"}),

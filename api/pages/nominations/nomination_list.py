@@ -13,6 +13,7 @@ from api.pages.base.nomination_filter import (
     STAGES_BY_STATION,
     SortOrder,
     YearlyTableCell,
+    parse_period,
     parse_sort_order,
     parse_yearly_table_cell_code,
 )
@@ -44,7 +45,7 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     awards = queries.count_cases_by_facet(filters, Facet.AWARD)
     cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
     ids = tuple(one.id for one in cases.items)
-    shows_prizes = bool(ids and filters.year) and filters.stages == STAGES_BY_STATION["honoured"]
+    shows_prizes = bool(ids and (filters.year or filters.decided)) and filters.stages == STAGES_BY_STATION["honoured"]
     return ctx.render_page(
         "nomination/list.html",
         prizes=queries.map_prizes(replace(filters, ids=ids)) if shows_prizes else {},
@@ -99,6 +100,7 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         "subject_kind": lambda code: ctx.get_label("subject_kind", code),
         "occupation": lambda code: ctx.get_label("occupation", code),
         "counted": lambda code: format_yearly_table_cell_label(ctx, parse_yearly_table_cell_code(code)),
+        "decided": lambda text: _format_decision_period(ctx, text),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
@@ -106,6 +108,11 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         for name, format_value in formatters.items()
         if params.get(name)
     )
+
+
+def _format_decision_period(ctx: PageContext, text: str) -> str:
+    days = parse_period(text)
+    return ctx.say("page.list.decided", first=days[0], last=days[1]) if days else text
 
 
 def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:

@@ -1,14 +1,19 @@
 """The history's box shows results for what it understood, and names the words that it did not use."""
 
 import re
+from datetime import timedelta
 from html import unescape
 from urllib.parse import parse_qsl
 
 import pytest
 
+from api.pages.history.filters import TAGS_BY_ACTION
+from suyton.domain.calendar import to_local_date
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
+
+AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 
 
 async def search(visitor, text):
@@ -44,7 +49,11 @@ def find_link(response, words):
         ("Who signed decision 987/QĐ-UBND?", "/history", "act=signed", ["987/QĐ-UBND"]),
         ("Was a decision signed without a scan?", "/history", "act=signed", ["without", "scan"]),
         ("Sở Y tế không bị trả lại năm 2023", "/history", "unit_id=so-y-te&year=2023", ["không", "trả lại"]),
-        ("Thư ký đã làm gì?", "/history", "", ["Thư ký"]),
+        ("Ai đã đăng ký?", "/history", "", ["đăng ký"]),
+        ("Thư ký đã làm gì?", "/history", "role=council_secretary", []),
+        ("Sở Nội vụ đã làm gì?", "/history", "role=standing_officer", []),
+        ("Who authorised the vice-chairman?", "/history", "act=assigned", ["vice chairman"]),
+        ("Why is Sở Y tế late?", "/exceptions", "kind=late&unit_id=so-y-te", []),
         ("Dữ liệu của Sở Y tế có bị can thiệp không?", "/history", "ask=altered", ["Sở Y tế"]),
         ("Ai ký trên giấy?", "/exceptions", "kind=on_paper", ["ký"]),
         ("Which cases are still open at noon?", "/nominations", "only=open", ["noon"]),
@@ -77,6 +86,26 @@ async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     assert 'class="answer"' not in found.text
     assert "Quyết định 01/QĐ-UBND" in found.text
     assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
+
+
+async def test_the_awards_of_a_period_are_counted_by_the_day_of_their_decision(visitor, populated):
+    day = to_local_date(populated.database.case_queries.get_nomination(AWARDED).decided_at)
+    await sign_in(visitor, "kiem-toan")
+    found = [(await search(visitor, f"How many awards on {one:%d/%m/%Y}?")) for one in (day, day - timedelta(days=1))]
+    assert [(one.url.path, AWARDED in one.text) for one in found] == [("/nominations", True), ("/nominations", False)]
+
+
+async def test_who_was_awarded_is_answered_with_the_recipients_and_not_the_signer(visitor):
+    await sign_in(visitor, "kiem-toan")
+    page = (await visitor.get("/history?act=awarded&since=2020-01-01")).text
+    assert ('class="answer"' in page, "Ban Dân tộc: Cờ thi đua" in page) == (False, True)
+
+
+async def test_who_appraised_includes_an_appraisal_that_did_not_pass(visitor):
+    await sign_in(visitor, "kiem-toan")
+    assert set(TAGS_BY_ACTION[read_filters(await search(visitor, "Ai thẩm định?"))["act"]]) > {
+        "standing:nomination:refused"
+    }
 
 
 async def test_the_statistics_do_not_take_the_search_for_a_filter(visitor):

@@ -47,7 +47,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 from suyton.adapters.persistence.tables import STATE_ROWS
 from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, ChainRow, EntryRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.bodies import AccountRow, AssignmentRow, ProvinceRow
+from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
@@ -365,7 +365,7 @@ def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[
         EntryRow.stage_to: filters.stage,
         EntryRow.account_id: filters.account_id,
         EntryRow.tag: filters.tag,
-        EntryRow.role: filters.role,
+        EntryRow.role: "" if filters.signatures else filters.role,
     }
     conditions: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if filters.tags:
@@ -451,6 +451,8 @@ def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bo
     people = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
     if filters.signer_id:
         conditions.append(or_(*(one == filters.signer_id for one in people)))
+    if filters.role and filters.signatures:  # the entry of a signature on paper has the clerk's role
+        conditions.append(SIGNER_ID.in_(select(AppointmentRow.account_id).where(AppointmentRow.role == filters.role)))
     if filters.person:
         conditions.append(or_(*(one.in_(_select_accounts_named(filters.person)) for one in people)))
     return conditions

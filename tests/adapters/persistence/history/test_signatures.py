@@ -4,11 +4,13 @@ from datetime import datetime, timedelta
 
 import pytest
 
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.audit.log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
+from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 from suyton.domain.nomination.procedure import NominationStage
@@ -49,6 +51,14 @@ def test_an_entry_without_the_signers_id_is_found_by_the_decisions_signer(databa
     write((tag, VICE))
     assert signatures(database, signer_id="pho-chu-tich") == [("pho-chu-tich", "current")]
     assert signatures(database, signer_id="van-thu") == []
+
+
+def test_a_signature_on_paper_is_found_by_the_signers_role_and_not_by_the_clerks(database, write):
+    database.accounts.save_account(Account("pho-chu-tich", "pho-chu-tich", "Lê Thị Hạnh"), None)
+    database.accounts.add_appointment("pho-chu-tich", Appointment(Role.VICE_CHAIRMAN, "bac-kan", NOW))
+    write((ISSUED_ON_PAPER, VICE))
+    assert signatures(database, signatures=True, role="vice_chairman") == [("pho-chu-tich", "current")]
+    assert signatures(database, signatures=True, role="records_clerk") == []
 
 
 def test_a_corrected_entry_without_the_id_is_not_given_the_present_signers(database, write):

@@ -84,6 +84,12 @@ def test_a_case_is_overdue_if_its_own_page_shows_an_overdue_task(populated):
     assert sum(one.late for one in queries.compute_statistics(NominationFilter(), later, ()).late) == len(overdue)
 
 
+async def test_a_past_day_claims_no_number_of_overdue_cases(visitor):
+    await sign_in(visitor, "kiem-toan")
+    page = await visitor.get("/statistics?on=2025-06-30")
+    assert read_totals(page.text)["Hồ sơ quá hạn"] == ("–", "/exceptions?kind=late")
+
+
 async def test_the_decisions_that_are_not_issued_can_be_listed(visitor):
     await sign_in(visitor, "kiem-toan")
     every, unissued = [set((await open_page(visitor, f"/decisions{one}")).links) for one in ("", "?only=open")]
