@@ -24,11 +24,16 @@ from api.pages.decisions.signing_options import build_printable_draft_url, build
 from api.pages.history.answers import Topic, load_log_status
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
 from api.pages.rounds.adoption import name_score_draft
-from api.pages.rounds.rounds import describe_missing_scores, find_case_rulebook, find_next_step, list_own_member_units
+from api.pages.rounds.rounds import (
+    FRESH_BALLOT_ACT,
+    describe_missing_scores,
+    find_case_rulebook,
+    find_next_step,
+    has_award_left_to_propose,
+)
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.explanations import judge_eligibility_for_reader
-from api.services.queries.open_awards import can_unit_still_propose
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
@@ -282,7 +287,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
     cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
     led = [(one, find_next_step(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
     # A round's next step stands for its task.
-    named = {(one.chain, step.act) for one, step in led if step}
+    named = {(step.subject or one.chain, step.act) for one, step in led if step}
     missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
     # Mending a dossier no longer helps once the bloc votes without it.
     waiting = [
@@ -303,7 +308,14 @@ def _render_unit_home(ctx: PageContext) -> Response:
         open_round_ids={one.id for one in rounds},
         notes={one.id: describe_missing_scores(ctx, one) for one, _ in led},
         unopened=_list_led_blocs_without_round(ctx),
-        open_rounds=[one for one in rounds if _can_propose_in_round(ctx, one)],
+        open_rounds=[one for one in rounds if has_award_left_to_propose(ctx, one)],
+        invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
+        # These rounds' pages open with the ballot, so the report's task has to ask for its form.
+        addresses={
+            (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#act"
+            for one, step in led
+            if step and step.act == FRESH_BALLOT_ACT
+        },
         cases=alike[:MOST_SHOWN],
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
         sent=Counter(one.round_id for one in cases),
@@ -351,10 +363,6 @@ def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
 def _is_round_leader(ctx: PageContext, round_: BlocRound) -> bool:
     scope = build_bloc_year_scope(round_.bloc_id, round_.year)
     return any(ctx.actor.holds(role, scope, ctx.now) for role in BLOC_ROLES)
-
-
-def _can_propose_in_round(ctx: PageContext, round_: BlocRound) -> bool:
-    return any(can_unit_still_propose(round_, unit) for unit in list_own_member_units(ctx, round_))
 
 
 # --- signers, clerks, council members, auditors and administrators --------------------------------

@@ -40,6 +40,7 @@ from api.services.papers.sources import Ending
 from api.services.queries.open_awards import (
     AwardOpening,
     can_unit_still_propose,
+    find_nominations_by_award,
     list_awards_open_to_unit_kind,
     list_awards_proposable_today,
 )
@@ -52,7 +53,6 @@ from api.web.templating import build_case_url
 from suyton.domain.calendar import find_cut_off_day
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination.candidature import Candidature, derive_achievement_year, has_merit_year_just_begun
-from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import INITIATIVE_SCOPES, RatingLevel
@@ -103,11 +103,14 @@ def show_open_awards_or_form(
 def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.get_visible_round(round_id)
+    if award_id and ctx.may_nominate_for(unit_id):
+        for sent in find_nominations_by_award(ctx.container.case_queries, round_, unit_id, [award_id]).values():
+            return ctx.render_page("nomination/proposed.html", nomination=sent, openings=())
     if not award_id or not ctx.may_nominate_for(unit_id) or not can_unit_still_propose(round_, unit_id, award_id):
         open_in_round = [one for one in list_proposable_awards(ctx) if one.round and one.round.id == round_id]
         if len(open_in_round) == 1 and not award_id:
             return RedirectResponse(
-                open_in_round[0].build_form_url(_pick_first_unproposed_award(ctx, open_in_round[0])), 303
+                open_in_round[0].build_form_url(_pick_first_unproposed_award(ctx, round_, open_in_round[0])), 303
             )
         return ctx.render_page(
             "nomination/openings.html", openings=open_in_round, format_year=partial(format_opening_year, ctx)
@@ -117,14 +120,12 @@ def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", aw
     )
 
 
-def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
-    """Return an award that the unit is not yet proposed for, if possible one that is not only for the top scorer."""
-    unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
-    rules = sorted(opening.awards, key=lambda rule: rule.candidates is CandidateRule.TOP_SCORER)
-    ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in rules}
-    existing = ctx.container.case_queries.find_current_nominations(ids)
-    unproposed = (award for case, award in ids.items() if case not in existing)
-    return next(unproposed, opening.awards[0].id)
+def _pick_first_unproposed_award(ctx: PageContext, round_: BlocRound, opening: OpenAwards) -> str:
+    """Return an award that the unit is not yet proposed for: the one it is invited to, or else one open to all."""
+    invited = {one.award_id for one in round_.invited if one.unit_id == opening.unit_id}
+    rules = sorted(opening.awards, key=lambda one: (one.id not in invited, one.candidates is CandidateRule.TOP_SCORER))
+    taken = find_nominations_by_award(ctx.container.case_queries, round_, opening.unit_id, (one.id for one in rules))
+    return next((one.id for one in rules if one.id not in taken), opening.awards[0].id)
 
 
 def _render_form_with_saved_draft(

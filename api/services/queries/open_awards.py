@@ -1,5 +1,6 @@
 """Lists the awards that a user's units may propose today."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import product
@@ -10,6 +11,9 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import DomainError
+from suyton.domain.nomination.candidature import is_ready_for_new_attempt
+from suyton.domain.nomination.nomination import Nomination, build_nomination_id
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.bloc_round import BlocRound, check_may_propose
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -35,6 +39,31 @@ def can_unit_still_propose(round_: BlocRound, unit_id: str, award_id: str = "") 
     except DomainError:
         return False
     return True
+
+
+def find_nominations_by_award(
+    queries: CaseQueries, round_: BlocRound, unit_id: str, award_ids: Iterable[str]
+) -> dict[str, Nomination]:
+    """Find the unit's nominations in the round that rule out another one for the same award."""
+    found = queries.find_current_nominations(build_nomination_id(round_.id, unit_id, one) for one in award_ids)
+    return {
+        one.award_id: one
+        for one in found.values()
+        if one.stage is not NominationStage.WITHDRAWN and not is_ready_for_new_attempt(one)
+    }
+
+
+def list_awards_left_to_propose(
+    queries: CaseQueries, rulebook: Rulebook | None, names: DisplayNames, round_: BlocRound, unit_id: str
+) -> tuple[AwardRule, ...]:
+    """List the awards that the round still takes from the unit, and that it is not yet nominated for."""
+    if rulebook is None or not can_unit_still_propose(round_, unit_id):
+        return ()
+    unit_kind = names.unit_histories.get_history(unit_id).kind
+    of_kind = list_awards_open_to_unit_kind(unit_kind, rulebook, CommendationKind.MERIT, in_bloc=True)
+    awards = [one for one in of_kind if can_unit_still_propose(round_, unit_id, one.id)]
+    taken = find_nominations_by_award(queries, round_, unit_id, (one.id for one in awards))
+    return tuple(one for one in awards if one.id not in taken)
 
 
 def list_awards_proposable_today(

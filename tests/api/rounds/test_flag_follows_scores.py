@@ -189,6 +189,33 @@ async def test_a_unit_that_the_conference_puts_first_is_asked_for_its_nomination
     assert ("Chờ bỏ phiếu bổ sung" in page.words, "Còn trống 1/1" in page.words) == (True, False)
 
 
+async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplementary_ballot(bloc):
+    await bloc.propose(DEPUTY, FLAG)
+    await bloc.propose(UNIT, MERIT)
+    await bloc.score(SCORES)
+    client, form_url = bloc.province.client, f"{bloc.path}/proposal"
+    assert "Với điểm hiện nay sẽ không được lên phiếu" in (await open_as(client, LEADER, bloc.path)).words
+    await bloc.adopt(SCORES)
+    page = await open_page(client, bloc.path)
+    assert "phải bỏ phiếu bổ sung" in page.form("open_ballot").text
+    assert "chọn nhiều nhất 1 trong 1" in page.words
+    home = (await open_page(client, "/tasks")).words
+    assert home.index("Mở bỏ phiếu") < home.index("Đề nghị khen thưởng: Cờ") < home.index("Đơn vị dẫn đầu khối")
+    assert FLAG in (await client.get(form_url)).headers["location"]
+
+    await bloc.open_ballot()
+    await bloc.vote_yes(BLOC_UNITS)
+    late = await bloc.propose(LEADER, FLAG)
+    for url in ("/tasks", bloc.path, late):
+        page = await open_as(client, LEADER, url)
+        assert (form_url in page.links, "sau khiếu nại" in page.words.lower()) == (False, False)
+    page = await open_page(client, f"{form_url}?unit_id={LEADER}&award_id={FLAG}")
+    assert (late in page.links, "propose" in page.acts) == (True, False)
+    assert f"{bloc.path}?report=1#act" in (await open_page(client, "/tasks")).links
+    page = await open_page(client, f"{bloc.path}?report=1")
+    assert ("report_round" in page.acts, "open_ballot" in page.acts) == (True, False)
+
+
 async def apply_change_of_units(bloc):
     """Check that the standing body is told that another unit leads, and do what it is told."""
     assert "lead_changed" in await list_notice_codes(bloc.office, bloc.path)

@@ -92,3 +92,11 @@ async def test_a_paper_that_is_asked_for_again_is_not_missing_and_a_new_file_say
     answer = await visitor.post(form.action, data=without_papers(form.untouched) | {"review": "look"}, files=upload)
     assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words
     assert f'name="remove" value="{REPORT}' not in answer.text
+
+
+async def test_a_returned_dossier_is_not_called_complete_and_says_who_settles_its_conditions(visitor, populated):
+    case = send_again(populated, "so-van-hoa")
+    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu"))
+    page = await open_as(visitor, "so-van-hoa", f"/nominations/{case.id}")
+    assert f"Đủ {len(case.dossier)} giấy tờ" not in page.words
+    assert "Cán bộ thẩm định sẽ xác nhận" in page.words

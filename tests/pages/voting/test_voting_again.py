@@ -74,9 +74,9 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(cle
     back = registrar.done(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
     home = (await clerk.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
-    assert "Bỏ phiếu lại sau khiếu nại" in home
+    assert "Bỏ phiếu bổ sung" in home
     page = await open_page(clerk, REPORTED)
-    assert f"khối bỏ phiếu lại riêng về {back.title}" in page.text
+    assert f"Khối bỏ phiếu bổ sung riêng về {back.title}" in page.text
     answer = await send(clerk, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert recorded.last is not None
