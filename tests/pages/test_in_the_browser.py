@@ -15,7 +15,7 @@ PAGES = {
     "ban-dan-toc": (
         "/tasks",
         "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag",
-        "/rounds/2024.vhxh/proposal?unit_id=ban-dan-toc&award_id=provincial_emulation_flag",
+        "/rounds/2024.vhxh/proposal?unit_id=ban-dan-toc&award_id=provincial_certificate_of_merit",
         "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag/history",
         "/rules",
         "/rules/2024-01/awards/provincial_emulation_flag",
