@@ -90,7 +90,7 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     assert case in capsys.readouterr().out
     assert await workstation.run("history", case) == 0
     output = capsys.readouterr().out
-    assert output.count("Đơn vị đề nghị khen thưởng") == 1
+    assert output.count("Đơn vị đã đề nghị khen thưởng") == 1
     assert "Đang chờ Sở Nội vụ: " in output
     assert await workstation.run("history", case, "--json") == 0
     assert [one["entry"]["tag"] for one in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]

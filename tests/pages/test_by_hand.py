@@ -45,7 +45,7 @@ async def open_round(browser: Browser, site: str) -> None:
     async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2024", "scores_due_at": format_days_ahead(5)})
-        await leader.assert_sees("Mở kỳ xét thi đua.", "Đang chấm điểm")
+        await leader.assert_sees("Đã mở kỳ xét thi đua.", "Đang chấm điểm")
 
 
 async def propose(browser: Browser, site: str) -> None:
@@ -206,7 +206,7 @@ async def check_unit_sees_award(browser: Browser, site: str) -> None:
         await unit.open(f"/nominations/{FLAG}/history")
         timeline = await unit.page.locator(".timeline strong").all_inner_texts()
         assert timeline[::-1] == [
-            "Đơn vị đề nghị khen thưởng",
+            "Đơn vị đã đề nghị khen thưởng",
             "Đưa vào danh sách bỏ phiếu của khối",
             "Được khối suy tôn",
             "Khối báo cáo cơ quan thường trực",

@@ -134,7 +134,7 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
         await form.locator('[name="score"]').fill("96,5")
         await form.locator('[name="reason"]').fill("Một báo cáo chậm")
         await mouse.click(form.get_by_role("button"))
-        await checker.assert_sees("Chấm chéo.")
+        await checker.assert_sees("Đã chấm chéo.")
         await checker.open(f"/rounds/{ROUND}/scores")
         await checker.assert_sees("96,5", "Một báo cáo chậm")
     assert mouse.clicks == 2
@@ -146,7 +146,7 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
         mouse = Mouse(secretary)
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await secretary.assert_sees("Triệu tập phiên họp Hội đồng.", "Hoàng Thị Lan")
+        await secretary.assert_sees("Đã triệu tập phiên họp Hội đồng.", "Hoàng Thị Lan")
     assert mouse.clicks == 2
 
 
@@ -281,7 +281,7 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
         await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
-        await clerk.assert_sees("Triệu tập phiên họp Hội đồng.")
+        await clerk.assert_sees("Đã triệu tập phiên họp Hội đồng.")
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 5 * len(cases) + 4
     stages = [site.database.case_queries.get_nomination(case).stage for case in cases]

@@ -118,6 +118,6 @@ async def test_the_language_is_chosen_by_a_switch_and_remembered(visitor):
 
 async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor):
     text = (await open_as(visitor, "kiem-toan", "/ballots/2024.kinh-te.b1")).text
-    assert "Đang chờ 3/4 đơn vị đến " in text
+    assert "1/4 đơn vị đã bỏ phiếu. Nhận phiếu đến " in text
     history = text[text.index("Lịch sử") :]
     assert "Đồng ý" not in history

@@ -1,6 +1,6 @@
 """Display titles of the cases that audit log entries refer to."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from functools import cached_property
 
 from api.pages.base.formatting import PageFormatter
@@ -9,6 +9,7 @@ from api.services.visibility import may_read_unit_data
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.procedure import DecisionStage
 
 _DECISION_TITLE_KEYS = {
     (False, True): "page.history.decision",
@@ -36,7 +37,7 @@ class CaseTitles:
         self._visibility = visibility
         every = set(map(_get_titled_chain, chains))
         self._found = formatter.container.case_queries.find_case_titles_and_facts(
-            {*every, *map(_get_ballot_owner_chain, every)}, visibility
+            {*every, *map(get_ballot_owner_chain, every)}, visibility
         )
 
     def format_case_title(self, chain: str) -> str:
@@ -49,15 +50,14 @@ class CaseTitles:
             case "nomination" if facts:
                 return say("page.history.nomination", name=self._found[chain].title, **facts)
             case "decision" if facts:
-                key = _DECISION_TITLE_KEYS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
-                return say(key, title=self._found[chain].title, **facts)
+                return say(_choose_decision_title_key(facts), title=self._found[chain].title, **facts)
             case "sitting" if facts:
                 return say("page.history.sitting", time=facts["meets_at"])
             case "round":
                 year, _, bloc_id = subject.partition(".")
                 return say("page.history.round", year=year, bloc=names.get_bloc_name(bloc_id))
             case "ballot":
-                return say("page.history.ballot", owner=self.format_case_title(_get_ballot_owner_chain(chain)))
+                return say("page.history.ballot", owner=self.format_case_title(get_ballot_owner_chain(chain)))
             case "subject" if subject in names.unit_names_by_id:
                 return say("page.history.record", name=names.get_unit_name(subject))
             case "unit":
@@ -85,13 +85,19 @@ class CaseTitles:
         }
 
 
+def _choose_decision_title_key(facts: Mapping[str, object]) -> str:
+    if facts["stage"] == DecisionStage.SIGNED and not facts["number"]:
+        return "page.history.signed_unnumbered"
+    return _DECISION_TITLE_KEYS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
+
+
 def _get_titled_chain(chain: str) -> str:
     """Map the chain of a nomination's officer changes (`casework:`) to the nomination's; leave others unchanged."""
     case_type, _, subject = chain.partition(":")
     return f"nomination:{subject}" if case_type == "casework" else chain
 
 
-def _get_ballot_owner_chain(chain: str) -> str:
+def get_ballot_owner_chain(chain: str) -> str:
     """Return the chain of a ballot's round or sitting; return any other chain unchanged."""
     case_type, _, subject = chain.partition(":")
     if case_type != "ballot":

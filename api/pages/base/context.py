@@ -23,7 +23,7 @@ from api.errors import RETRY_AFTER_SECONDS
 from api.features.list_import.context import ImportContext
 from api.pages.base.back_button import allow_going_back
 from api.pages.base.case_page import QueuePosition, find_queue_position
-from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact
+from api.pages.base.case_titles import CaseTitles, find_case_chain_in_audit_fact, get_ballot_owner_chain
 from api.pages.base.demo_guide import VISITOR_COOKIE, TourProgress, find_tour_under_way
 from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
@@ -359,6 +359,11 @@ class PageContext(PageFormatter):
             return None
         case_type = finished_case.partition(":")[0]
         return min(self.user_tasks, key=lambda task: task.subject.split(":")[0] != case_type, default=None)
+
+    def format_task_title(self, task: Task) -> str:
+        """Return the task's title, or its sitting's: all ballots of a council have the same title."""
+        owner = get_ballot_owner_chain(task.subject)
+        return (owner.startswith("sitting:") and self.format_case_title(owner)) or task.title
 
     @cached_property
     def case_chain(self) -> str:

@@ -31,7 +31,7 @@ from api.pages.rounds.rounds import (
     find_next_step,
     has_award_left_to_propose,
 )
-from api.pages.sittings import list_convenable_provinces
+from api.pages.sittings import list_convenable_provinces, list_sittings_taking_items
 from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
@@ -93,6 +93,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
     tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
     is_secretary = bool(ctx.actor.scopes(Role.COUNCIL_SECRETARY, ctx.now))
+    may_convene = bool(list_convenable_provinces(ctx)) and _is_any_case_awaiting_council(ctx)
     return ctx.render_page(
         "home/office.html",
         every=sorts.total(),
@@ -104,7 +105,8 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         further=ctx.build_url_with_params(**{"from": first + PAGE_SIZE}) if remaining > 0 else "",
         left=remaining,
         urgent=next((one for one in urgent or tasks if not one.agencies), None),
-        may_convene=bool(list_convenable_provinces(ctx)) and _is_any_case_awaiting_council(ctx),
+        may_convene=may_convene,
+        taking_items=list_sittings_taking_items(ctx) if may_convene else (),
         order=parse_sort_order(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
         acts=list_allowed_bulk_acts(ctx),
@@ -118,7 +120,8 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
 
 def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
     latest = ctx.container.case_queries.list_sittings(limit=SITTINGS_READ, visible_to=ctx.visibility).items
-    return next((one for one in latest if one.stage is SittingStage.CONCLUDED), None)
+    concluded = (one for one in latest if one.stage is SittingStage.CONCLUDED)
+    return max(concluded, key=lambda one: one.stage_since, default=None)
 
 
 def _list_unplanned_blocs(ctx: PageContext) -> list[Bloc]:
@@ -273,7 +276,7 @@ def _build_task_export_row(ctx: PageContext, todo: Todo) -> tuple[Value, ...]:
 
 MOST_SHOWN, MOST_READ = 40, 500
 HONOURS_SHOWN = 6
-SITTINGS_READ = 5
+SITTINGS_READ = 10
 MAX_SIMILAR_CASES_LISTED = 3
 
 

@@ -3,6 +3,7 @@
 from fastapi import APIRouter
 from starlette.responses import Response
 
+from api.pages.base.case_titles import CaseTitles, get_ballot_owner_chain
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
@@ -52,4 +53,9 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
     if not cursor:
         personal.mark_notices_seen(account_id, ctx.now)
     notices = ctx.container.case_queries.list_notices(ctx.actor, ctx.now, cursor)
-    return ctx.render_page("notices.html", notices=notices, new_after=new_after)
+    # The stored title of a sitting or a decision does not tell it from others.
+    owners = {one.subject: get_ballot_owner_chain(one.subject) for one in notices.items}
+    named = {subject: owner for subject, owner in owners.items() if owner.startswith(("sitting:", "decision:"))}
+    titles = CaseTitles(ctx, ctx.visibility, named.values())
+    cases = {subject: titles.format_case_title(owner) for subject, owner in named.items()}
+    return ctx.render_page("notices.html", notices=notices, cases=cases, new_after=new_after)

@@ -62,7 +62,7 @@ async def test_a_case_on_a_past_day_shows_its_stages_and_history_and_offers_no_a
     assert PAST_DAY_BANNER in page.text
     for stage in ("Đề nghị", "Khối suy tôn", "Thẩm định", "Hội đồng", "Trình ký", "Khen thưởng"):
         assert re.search(rf"{stage} ?\d\d/\d\d ", page.words), f"{stage} with its day"
-    for entry in ("Đơn vị đề nghị khen thưởng", "Thẩm định đạt", "Được khen thưởng"):
+    for entry in ("Đơn vị đã đề nghị khen thưởng", "Thẩm định đạt", "Được khen thưởng"):
         assert entry in page.words
     assert "/acts/" not in (await visitor.get(f"/nominations/{AWARDED}?on={then}")).text
     assert (await visitor.get(f"/nominations/{AWARDED}?on={before}")).status_code == 404

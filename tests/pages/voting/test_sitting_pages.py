@@ -90,7 +90,7 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
     await sign_in(visitor, "thu-ky")
     live = await visitor.get("/sittings/s-1/wall")
     assert live.headers["refresh"] == "15"
-    assert "Đang chờ 13/13 thành viên" in read_page(live.text).text
+    assert "0/13 thành viên đã bỏ phiếu" in read_page(live.text).text
     assert "refresh" not in (await visitor.get("/sittings/s-6/wall")).headers
 
 

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 BLOC_BALLOT = "/ballots/2024.kinh-te.b1"
 COUNTED = {"tied", "concluded", "reported"}
-AWAITED = r"Đang chờ 3/4 đơn vị đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."
+AWAITED = r"1/4 đơn vị đã bỏ phiếu\. Nhận phiếu đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."
 
 
 @pytest.mark.parametrize("address", [BLOC_BALLOT, f"{BLOC_BALLOT}/turnout", "/rounds/2024.kinh-te/ballots"])
@@ -24,7 +24,7 @@ async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(visitor,
 
 async def test_the_council_reads_how_many_members_are_awaited(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-1")
-    assert "Đang chờ 13/13 thành viên đến " in page.words
+    assert "0/13 thành viên đã bỏ phiếu. Nhận phiếu đến " in page.words
 
 
 async def test_the_live_page_reloads_and_bears_no_paper(visitor):
