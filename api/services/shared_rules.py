@@ -18,9 +18,19 @@ def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[C
 
 def list_agenda_rules(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
     """List the rules for each award on a sitting's agenda, taken from one nomination per award."""
-    ids = _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
-    cases = queries.find_current_nominations(ids)
-    return list_case_rules(rulebooks, (cases[one] for one in ids))
+    return list_rules_of_agendas(queries, rulebooks, [sitting])[0]
+
+
+def list_rules_of_agendas(
+    queries: CaseQueries, rulebooks: Rulebooks, sittings: Iterable[Sitting]
+) -> list[list[CaseRules]]:
+    """List the agenda rules of each sitting, with one query."""
+    agendas = [
+        _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
+        for sitting in sittings
+    ]
+    cases = queries.find_current_nominations([one for ids in agendas for one in ids])
+    return [list_case_rules(rulebooks, (cases[one] for one in ids)) for ids in agendas]
 
 
 def load_sitting_rulebook(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
