@@ -3,6 +3,7 @@
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
+from textwrap import wrap
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
@@ -16,6 +17,8 @@ from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording
 
 SUBMITS, VOTES, SIGNS, AUDITS = "so-van-hoa", "uy-vien-01", "pho-chu-tich", "kiem-toan"
+TASKS_WIDTH = 56
+"""The width of the column of tasks, which keeps a line of the console within 100 characters."""
 FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", VOTES, SIGNS, RECORDS_CLERK, AUDITS)
 """Logins worth a look, in the order in which a case comes to them."""
 
@@ -113,11 +116,9 @@ class DemoTour:
                 continue
             task_labels = ", ".join(dict.fromkeys(map(self._format_task_label, tasks)))
             idle = AUDITS if login == AUDITS else "nothing"
-            yield (
-                login,
-                self._format_console_text(f"who.{login}"),
-                task_labels or self._format_console_text(f"waits.{idle}"),
-            )
+            first, *more = wrap(task_labels or self._format_console_text(f"waits.{idle}"), TASKS_WIDTH)
+            yield login, self._format_console_text(f"who.{login}"), first
+            yield from ((login, "", one) for one in more)
 
     def _format_task_label(self, task: Json) -> str:
         act = task["act"]

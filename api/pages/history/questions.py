@@ -30,7 +30,7 @@ _OPTIONAL_TERMS = frozenset({AWARD_WORD, DECISION_WORD, "why"})
 
 _CASE_FIELDS = ("unit_id", "bloc_id", "award_id", "year")
 _LISTS_BY_STATUS: Mapping[str | None, tuple[str, Terms, tuple[str, ...]]] = {
-    "open": ("/nominations", {"only": "open"}, _CASE_FIELDS),
+    "open": ("/nominations", {"only": "open"}, ("bloc_id", "award_id", "year")),
     "overdue": ("/nominations", {"only": "late"}, _CASE_FIELDS),
     "unappraised": ("/nominations", {"stage": "in_appraisal"}, _CASE_FIELDS),
     "unsigned": ("/decisions", {"stage": "in_signing"}, ("award_id", "year")),

@@ -65,6 +65,7 @@ def find_link(response, words):
         ("Năm 2023 có những quyết định khen thưởng nào?", "/decisions", "year=2023", []),
         ("Which decisions are pending?", "/decisions", "only=open", []),
         ("Ai đang được ủy quyền?", "/history", "act=assigned", ["đang"]),
+        ("Hồ sơ của Ban Dân tộc đang ở bước nào?", "/history", "unit_id=ban-dan-toc", []),
         ("Which cases are overdue?", "/nominations", "only=late", []),
         ("Hồ sơ nào đang chờ thẩm định?", "/nominations", "stage=in_appraisal", []),
         ("How much prize money was paid in 2023?", "/statistics", "year=2023", []),
@@ -84,6 +85,7 @@ async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     assert 'class="answer"' in (await search(visitor, "Ai ký năm 2023?")).text
     found = await search(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
     assert 'class="answer"' not in found.text
+    assert 'class="card"' not in (await search(visitor, "Who approved the Department of Health?")).text
     assert "Quyết định 01/QĐ-UBND" in found.text
     assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
 
