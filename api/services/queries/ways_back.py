@@ -17,7 +17,7 @@ from suyton.domain.nomination.requests import OnNomination, list_available_reque
 from suyton.domain.round.ballot import has_last_act_excluded_nominations
 from suyton.domain.round.bloc_round import BlocRound, has_gone_on_without
 from suyton.domain.round.procedure import RoundAct
-from suyton.domain.sitting.procedure import SittingAct
+from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting
 
 
@@ -30,14 +30,17 @@ def list_offered_requests(
 
 def find_undo_act(queries: CaseQueries, chain: str, tag: str) -> str:
     """Return the act that undoes a case's last act, which has this tag; empty if there is none."""
+    case_type, _, case_id = chain.partition(":")
     if tag in list_audit_tags(NominationAct.WITHDRAW):
-        case_id = chain.partition(":")[2]
         case = queries.find_current_nominations([case_id]).get(case_id)
         if not (case and case.last_act) or NominationAct.TAKE_BACK in list_acts_barred_by_round(queries, case):
             return ""
-    is_undoable_in_round = tag in UNDO_ACT_BY_TAG and chain.startswith("round:")
-    if is_undoable_in_round and has_ballot_opening_been_used(queries, queries.get_round(chain.partition(":")[2])):
-        return ""
+    if tag in UNDO_ACT_BY_TAG and case_type in {"round", "sitting"}:
+        body = queries.get_round(case_id) if case_type == "round" else queries.get_sitting(case_id)
+        # The count follows the last vote or opinion by itself, and so may have ended what the act belonged to.
+        is_counted = isinstance(body, Sitting) and body.stage not in {SittingStage.CONVENED, SittingStage.VOTING}
+        if is_counted or has_ballot_opening_been_used(queries, body):
+            return ""
     return UNDO_ACT_BY_TAG.get(tag, "")
 
 

@@ -64,7 +64,7 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populat
     for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):
         case = next(one["id"] for one in cases if one["stage"] == stage)
         page_html = (await visitor.get(f"/nominations/{case}{tail}")).text
-        assert f"<strong>{act}</strong>" in page_html, stage
+        assert f"Việc của họ: {act}" in page_html, stage
 
 
 @pytest.mark.parametrize(

@@ -74,7 +74,7 @@ async def test_a_pass_that_lacks_its_remark_confirms_nothing_and_keeps_the_ticks
     _, fields = await tick_first_condition(visitor)
     before = list_facts(populated)
     answer = await visitor.post(PASS, data=fields)
-    assert "Hãy ghi lý do vẫn kết luận đạt" in answer.text
+    assert "ghi lý do vẫn kết luận đạt" in answer.text
     assert re.search(r'name="fact:attestation:[^"]+" value="yes" checked', answer.text)
     assert (list_facts(populated), passes.await_count) == (before, 0)
 

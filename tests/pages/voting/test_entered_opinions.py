@@ -2,6 +2,7 @@
 
 import pytest
 
+from api.services.queries.ways_back import find_undo_act
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
 from tests.domain.cases import build_document
@@ -9,6 +10,13 @@ from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
+
+
+def test_no_undo_is_offered_for_an_opinion_once_the_sitting_is_counted(populated):
+    queries = populated.database.case_queries
+    ended = next(one for one in queries.list_sittings().items if one.is_closed)
+    assert find_undo_act(queries, "sitting:s-1", "council:opinion:recorded") == "take_back_sitting_act"
+    assert find_undo_act(queries, ended.chain, "council:opinion:recorded") == ""
 
 
 async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, recorded):
