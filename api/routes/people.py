@@ -36,14 +36,14 @@ _TOKEN = TokenIssued.from_token_info("st_…", examples.TOKEN)
 _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
 _ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
-PASSWORD_SIGN_IN_ERRORS = (SignInRefused, errors.KeyNeeded, TooManyAttempts)
+PASSWORD_SIGN_IN_ERRORS = (SignInRefused, errors.AccountRequiresPasskey, TooManyAttempts)
 
 
 async def _authenticate_by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
-    """Check login and password; raise KeyNeeded if the account has a passkey, as passkeys work only on the pages."""
+    """Check login and password; raise AccountRequiresPasskey if the account has a passkey, as passkeys work only on the pages."""
     account = await authenticate_with_password(request, credentials.login, credentials.password, now)
     if await run_in_threadpool(get_app_container(request).database.passkeys.has_passkey, account.id):
-        raise errors.KeyNeeded()
+        raise errors.AccountRequiresPasskey()
     return account
 
 

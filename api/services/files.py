@@ -230,7 +230,7 @@ class PublicFileVerifier:
 
 
 def verify_and_look_up_pdf(database: Database, examiner: SandboxedExaminer, content: BinaryIO) -> CheckedFile:
-    """Verify a PDF and look it up by hash without storing it; raise FileTooLarge, FileTooHard or CheckerBusy."""
+    """Verify a PDF and look it up by hash without storing it; raise FileTooLarge, FileTooComplex or CheckerBusy."""
     with tempfile.NamedTemporaryFile(prefix="suyton-check-", suffix=".pdf") as temporary:
         file_hash = _copy_and_hash(content, temporary.file)
         temporary.flush()

@@ -24,14 +24,14 @@ DATABASE_ACT_ERRORS = (*IDEMPOTENCY_ERRORS, errors.NotAuthorised, errors.Unknown
 WORKFLOW_ACT_ERRORS = (
     *DATABASE_ACT_ERRORS,
     faults.TokenReadsOnly,
-    errors.KeyNeeded,
+    errors.AccountRequiresPasskey,
     errors.WrongStage,
     errors.StepMissing,
-    errors.NotCalledFor,
+    errors.StepNotNeeded,
     errors.Unsettled,
     errors.StaleRevision,
     errors.CaseFull,
-    errors.SignUnprintable,
+    errors.CharacterUnprintable,
     errors.TemporalUnavailable,
     errors.EffectsPending,
 )

@@ -6,7 +6,7 @@ import sys
 import threading
 from pathlib import Path
 
-from suyton.domain.errors import CheckerBusy, FileTooHard
+from suyton.domain.errors import CheckerBusy, FileTooComplex
 
 TIMEOUT_SECONDS = 20
 MEMORY_MB = 1024
@@ -29,7 +29,7 @@ class SandboxedProcess:
 
         The module must call :func:`apply_resource_limits` first.
 
-        Raises FileTooHard if the subprocess fails or exceeds a limit, and CheckerBusy if the queue is full or no slot
+        Raises FileTooComplex if the subprocess fails or exceeds a limit, and CheckerBusy if the queue is full or no slot
         becomes free in time.
         """
         if not self._queue_slots.acquire(blocking=False):
@@ -54,7 +54,7 @@ class SandboxedProcess:
                 env={"PATH": os.environ.get("PATH", "")},
             ).stdout
         except subprocess.SubprocessError as error:
-            raise FileTooHard() from error
+            raise FileTooComplex() from error
         finally:
             self._slots.release()
 

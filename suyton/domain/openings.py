@@ -145,7 +145,7 @@ class Drafting(Opening):
         errors.NoCandidates,
         errors.NominationNotReady,
         errors.NoLiveAssignment,
-        errors.ChairmanAlone,
+        errors.OnlyChairmanMaySign,
         errors.DrafterCannotSign,
     ]
 

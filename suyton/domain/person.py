@@ -286,8 +286,8 @@ class Appoint(OnPerson):
     refusals = [
         errors.OwnAccount,
         errors.OfficeUnknown,
-        errors.OfficeHeld,
-        errors.StandsIn,
+        errors.RoleAlreadyHeld,
+        errors.AccountIsSubstitute,
         errors.PeriodReversed,
         errors.DeadlineInPast,
     ]
@@ -307,12 +307,12 @@ class Relieve(OnPerson):
     last_day: date | None = None
     endpoint = Endpoint("/relief", "End a role now")
     example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    refusals = [errors.OwnAccount, errors.OfficeNotHeld]
+    refusals = [errors.OwnAccount, errors.RoleNotHeld]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_role_and_scope(self.office)
         if not any(office.matches_appointment(one) for one in case.list_unexpired_appointments(act.at)):
-            raise errors.OfficeNotHeld(name=case.name)
+            raise errors.RoleNotHeld(name=case.name)
         ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
         return Change(_end_roles_and_stand_ins(case, ends, office), {"office": self.office, **end_facts})
 
@@ -423,12 +423,12 @@ class DismissPerson(OnPerson):
     endpoint = Endpoint("/dismissal", "Close a person's account")
     example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
-    refusals = [errors.OwnAccount, errors.OfficeNotHeld, errors.OfficeHeld, errors.StandsIn]
+    refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.RoleAlreadyHeld, errors.AccountIsSubstitute]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
         if any(one.office not in held for one in self.successors):
-            raise errors.OfficeNotHeld(name=case.name)
+            raise errors.RoleNotHeld(name=case.name)
         ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
         after = replace(_end_roles_and_stand_ins(case, ends), closes_at=ends if ends > act.at else None)
         return Change(after, end_facts)
@@ -474,10 +474,10 @@ REQUESTS: tuple[type[OnPerson], ...] = (
 
 
 def parse_role_and_scope(text: str) -> Office:
-    """Parse a text such as ``records_clerk/bac-kan``; raise OfficeNotHeld for anything else."""
+    """Parse a text such as ``records_clerk/bac-kan``; raise RoleNotHeld for anything else."""
     role, _, scope_id = text.partition("/")
     if role not in set(Role) or not scope_id:
-        raise errors.OfficeNotHeld(name=text)
+        raise errors.RoleNotHeld(name=text)
     return Office(Role(role), scope_id)
 
 
@@ -508,9 +508,9 @@ def _add_appointment(
     if ends is not None:
         check_deadline_in_future(ends, begins)
     if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
-        raise errors.OfficeHeld(name=case.name)
+        raise errors.RoleAlreadyHeld(name=case.name)
     if office.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
-        raise errors.StandsIn(name=case.name)
+        raise errors.AccountIsSubstitute(name=case.name)
     appointment = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
     facts |= {} if last_day is None else {"ends_on": last_day.isoformat()}

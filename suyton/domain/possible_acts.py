@@ -41,10 +41,10 @@ REQUESTS_BY_CASE: Mapping[type, tuple[type[Request[Any]], ...]] = {
 """The requests to try, in display order. A second proposal is sent like a first one, and not to the case."""
 
 _REFUSALS_OF_ANY_INPUT = (
-    *(errors.NotAuthorised, errors.WrongStage, errors.StepMissing, errors.NotCalledFor, errors.ActedOnSince),
+    *(errors.NotAuthorised, errors.WrongStage, errors.StepMissing, errors.StepNotNeeded, errors.ActedOnSince),
     # nominations
     *(errors.CaseHeld, errors.ConsultationOpen, errors.OpinionRequired, errors.LateUnwaived, errors.ObjectionOpen),
-    *(errors.PublicationNeeded, errors.PublicationRuns, errors.YearContradictsDates, errors.NotVotedOnPaper),
+    *(errors.PublicationNeeded, errors.ObjectionPeriodOpen, errors.YearContradictsDates, errors.NotVotedOnPaper),
     *(errors.DossierDestroyed, errors.StillKept, errors.KeptForGood, errors.ComplaintUnsettled),
     # scores
     *(errors.NotAMember, errors.OwnScore, errors.CheckedByAnother, errors.ScoreMissing, errors.NothingToDispute),

@@ -195,7 +195,7 @@ class Procedure(Generic[ActT, StageT]):
 
         Raises:
             NotAuthorised: the actor holds no role that may ever do this to this case.
-            KeyNeeded: the actor must first confirm with a passkey.
+            AccountRequiresPasskey: the actor must first confirm with a passkey.
             WrongStage: the act belongs to another stage.
             ReasonMissing: the act needs a reason and has none.
         """
@@ -219,9 +219,9 @@ class Procedure(Generic[ActT, StageT]):
         return {row.tag: row.act for row in self.transitions}[tag]
 
     def check_proved(self, actor: Actor) -> None:
-        """Raise KeyNeeded if this procedure's acts need a passkey and the actor has not confirmed with one yet."""
+        """Raise AccountRequiresPasskey if this procedure's acts need a passkey and the actor has not confirmed with one yet."""
         if self.binds and actor.is_unproved:
-            raise errors.KeyNeeded()
+            raise errors.AccountRequiresPasskey()
 
     def open_acts(self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime) -> tuple[ActT, ...]:
         """List the acts that the actor may do at this stage, in table order."""

@@ -53,7 +53,7 @@ class BallotBox(Protocol):
 
         Raises:
             Unknown, NotOnRoll, AlreadyVoted, BallotNotOpen, BallotClosed, PaperIncomplete,
-                PaperForeign.
+                BallotPaperHasUnknownNames.
         """
         ...
 

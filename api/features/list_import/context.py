@@ -33,7 +33,7 @@ class ImportContext(Localized):
     bulk_acts: BulkActRunner
     file_access: FileAccess
     check_name: Callable[[str], None]
-    """Raises SignUnprintable or NameHasLineBreak for a name that papers cannot print."""
+    """Raises CharacterUnprintable or NameHasLineBreak for a name that papers cannot print."""
 
     @property
     def today(self) -> date:

@@ -18,7 +18,7 @@ from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable
+from suyton.domain.errors import CharacterUnprintable, DomainError, NameHasLineBreak
 from suyton.domain.features.list_import.similar_names import SimilarUnitNames
 from suyton.domain.names import KnownNames, fix_all_caps
 from suyton.domain.procedure import Act
@@ -181,7 +181,7 @@ def find_unprintable_name_errors(ctx: ImportContext, row: SpreadsheetEntry, *col
     for column in columns:
         try:
             ctx.check_name(row.values[column])
-        except (SignUnprintable, NameHasLineBreak) as refusal:
+        except (CharacterUnprintable, NameHasLineBreak) as refusal:
             yield row.build_cell_error(column, f"error.{refusal.code}", **refusal.facts)
 
 

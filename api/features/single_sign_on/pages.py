@@ -19,7 +19,7 @@ from api.web.routing import SnapshotRoute
 from suyton.adapters.lazy import import_on_first_use
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR
-from suyton.domain.errors import StandsIn
+from suyton.domain.errors import AccountIsSubstitute
 from suyton.domain.person import Appoint, Relieve
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ async def _sync_roles_from_sso_claims(
         key = f"{provider.id}:{uuid4().hex}"
         if office in claimed - held:
             request = Appoint(SYSTEM_ACTOR, office, ctx.today, remark=provider.name)
-            with suppress(StandsIn):  # the role is granted at the first sign-in after that duty
+            with suppress(AccountIsSubstitute):  # the role is granted at the first sign-in after that duty
                 await ctx.container.acts.perform_act(account.id, key, request)
         elif office in held - claimed - withheld:
             await ctx.container.acts.perform_act(account.id, key, Relieve(SYSTEM_ACTOR, office, provider.name))

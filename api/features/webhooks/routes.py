@@ -60,7 +60,9 @@ def _describe_subscription(request: Request, subscription: Subscription, at: dat
     "/{subscription_id}/secrets",
     name="secrets",
     summary="The secrets that a receiver may share with the service",
-    responses=describe_list("whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD", errors.Unknown, TokenReadsOnly, errors.KeyNeeded),
+    responses=describe_list(
+        "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD", errors.Unknown, TokenReadsOnly, errors.AccountRequiresPasskey
+    ),
 )
 def list_webhook_secrets(
     subscription_id: str, caller: SignedIn, container: AppContainer, page: OptionalPage

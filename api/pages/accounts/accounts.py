@@ -51,7 +51,7 @@ from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import start_of_day
 from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
-from suyton.domain.errors import PasswordKnown, PasswordShort
+from suyton.domain.errors import PasswordShort, PasswordTooWeak
 from suyton.domain.person import (
     PROCEDURE,
     REQUESTS,
@@ -400,7 +400,7 @@ async def accept_invitation(code: str, ctx: AnyContext) -> Response:
         account = await run_in_threadpool(credentials.set_password_by_link, code, password, ctx.now)
     except FormError as exc:
         wrong = FieldError(ctx.format_form_error(exc), exc.field)
-    except (PasswordShort, PasswordKnown) as error:
+    except (PasswordShort, PasswordTooWeak) as error:
         wrong = FieldError(ctx.format_domain_error(error), "password")
     else:
         return await run_in_threadpool(complete_sign_in, ctx, account, "/")

@@ -35,7 +35,7 @@ from api.web.middleware.request_metrics import note_error_code_for_request_log
 from suyton.adapters.persistence.accounts.form_drafts import DraftRevision, FormDraft
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
+from suyton.domain.errors import AccountRequiresPasskey, DomainError, DossierIncomplete
 from workflows.base.ids import build_update_id
 
 ResultT = TypeVar("ResultT")
@@ -130,7 +130,7 @@ async def _run_form_handler(
         note_error_code_for_request_log(ctx.request, exc.code)
         refused = ctx.build_refused_form(form, exc)
         return replace(refused, status=409, is_draft_outdated=True) if isinstance(exc, DraftOutdated) else refused
-    except KeyNeeded:
+    except AccountRequiresPasskey:
         with suppress(FormError):  # save a draft, to restore after the passkey prompt
             await run_in_threadpool(save_form_draft, ctx, form)
         raise PasskeyNeeded(ctx, redirect_to if isinstance(redirect_to, str) else "") from None

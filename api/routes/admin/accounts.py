@@ -35,7 +35,7 @@ def list_staff(caller: SignedIn, queries: CaseQueriesDep, database: DatabaseDep,
         {"address": "https://thidua.example.vn/join/van-thu.3b1f…", "works_until": "2023-12-30T07:30:00Z"},
         errors.Unknown,
         TokenReadsOnly,
-        errors.KeyNeeded,
+        errors.AccountRequiresPasskey,
     ),
 )
 def get_invitation_link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShown:
@@ -62,7 +62,9 @@ own_router = APIRouter(tags=["sign-in"], route_class=JsonRoute)
     name="choose",
     summary="Choose another password",
     status_code=204,
-    responses=describe_errors(SignInRefused, TooManyAttempts, errors.PasswordShort, errors.PasswordKnown, CsrfMissing),
+    responses=describe_errors(
+        SignInRefused, TooManyAttempts, errors.PasswordShort, errors.PasswordTooWeak, CsrfMissing
+    ),
 )
 async def change_own_password(body: PasswordChange, request: Request, caller: SignedIn) -> None:
     """Change the caller's password, and end their other sessions and tokens."""

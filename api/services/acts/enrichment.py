@@ -31,7 +31,7 @@ from suyton.domain.decision.requests import (
     Prepare,
     Reassign,
 )
-from suyton.domain.errors import DomainError, NobodyAnswers, StandInNotAppointed
+from suyton.domain.errors import AgencyHasNoAccount, DomainError, StandInNotAppointed
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination import receipt as day_of_receipt
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
@@ -199,7 +199,7 @@ class RequestEnricher:
         staffed = self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
         if receipt is None and not (staffed or request.letter):
             request.require_permission(self.sender.load_case(act), now)  # before revealing anything
-            raise NobodyAnswers(agency=name)
+            raise AgencyHasNoAccount(agency=name)
         return replace(request, agency_id=agency, agency_name=name)
 
     def _check_awards_open_to_unit(self, act: SentAct, request: Register) -> None:

@@ -5,13 +5,13 @@ from dataclasses import fields, is_dataclass
 
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import NameHasLineBreak, SignUnprintable
+from suyton.domain.errors import CharacterUnprintable, NameHasLineBreak
 
 FORM_FIELD_BY_ATTRIBUTE = {"achievement_name": "achievement"}
 
 
 def check_printable(check: Callable[[str], None], *values: object) -> None:
-    """Check every string in the given objects; raise SignUnprintable naming the field."""
+    """Check every string in the given objects; raise CharacterUnprintable naming the field."""
     for one in values:
         for name, text in _iter_nested_strings(one):
             _check_field_printable(check, name, text)
@@ -25,7 +25,7 @@ def check_names_printable(check: Callable[[str], None], **names: str) -> None:
 def _check_field_printable(check: Callable[[str], None], field: str, text: str) -> None:
     try:
         check(text)
-    except (SignUnprintable, NameHasLineBreak) as refusal:
+    except (CharacterUnprintable, NameHasLineBreak) as refusal:
         refusal.concerns = (FORM_FIELD_BY_ATTRIBUTE.get(field, field),)
         raise
 

@@ -11,7 +11,7 @@ from api.services.years import get_year_under_review
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.errors import BlocTakesNone, ListFact, PossibleNamesake, UnitNeeded
+from suyton.domain.errors import BlocNotAcceptingNominations, ListFact, PossibleNamesake, UnitNeeded
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.candidature import (
     Candidature,
@@ -34,7 +34,7 @@ def fill_proposal_defaults(
     *,
     doubt_new_details: bool = False,
 ) -> Candidature:
-    """Fill in omitted fields; raise UnitNeeded, BlocTakesNone, PossibleNamesake, AwardUnknown, RouteUnknown or UnitsAlone.
+    """Fill in omitted fields; raise UnitNeeded, BlocNotAcceptingNominations, PossibleNamesake, AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
 
     The defaults are the actor's only unit, the achievement's year or the year under review, the bloc's open round, the
     award's only options, and the subject with the given name in the unit's records. With ``doubt_new_details``, a record
@@ -78,7 +78,7 @@ def fill_proposal_defaults(
     for one in sorted(rounds, key=lambda one: one.year > year):
         if chosen_year in {0, one.year} and can_unit_still_propose(one, candidature.unit_id, candidature.award_id):
             return replace(candidature, round_id=one.id, year=one.year)
-    raise BlocTakesNone(
+    raise BlocNotAcceptingNominations(
         unit=unit_name, award=candidature.award_id, **_build_round_error_facts(database, candidature.unit_id, year)
     )
 

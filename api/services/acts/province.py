@@ -23,7 +23,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
+from suyton.domain.errors import OwnPasskeyMissing, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.own import BLOC_SCALE_PREFIX
 from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetRule
@@ -93,7 +93,7 @@ class ProvinceActs:
     def _change_setting(self, province_id: str, key: str, request: OnProvinceSettings) -> Receipt:
         requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
         if requires_passkeys and not self.database.passkeys.has_passkey(request.actor.account_id):
-            raise KeyFirst()  # so that nobody locks everyone out
+            raise OwnPasskeyMissing()  # so that nobody locks everyone out
         case, now = self._load_province(province_id), datetime.now(UTC)
         request.require_permission(case, now)  # render and reveal nothing for an unauthorised user
         match request:

@@ -74,7 +74,7 @@ class SigningActs:
         self._run_final_check = run_final_check
         self._find_signer_name = find_signer_name
         self._guesses = RateLimit(
-            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.KeyResting(seconds=seconds)
+            MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.SigningKeyLockedOut(seconds=seconds)
         )
 
     def load_and_check(self, sent_act: SentAct) -> tuple[Decision, Receipt | None]:
@@ -113,7 +113,7 @@ class SigningActs:
         Call this first, so that no signature or number is wasted. Wrong secrets are rate limited per account, so that
         one user cannot lock out another.
 
-        Raises KeyResting, WrongCertificate and the errors of the Signer port.
+        Raises SigningKeyLockedOut, WrongCertificate and the errors of the Signer port.
         """
         async with self._guesses.get_attempt_lock(account_id):
             try:
@@ -130,7 +130,7 @@ class SigningActs:
     async def sign_decision(self, actor: Actor, key: str, decision_id: str, secret: str) -> Receipt:
         """Prepare the PDF and sign it with the signer's server-side key.
 
-        Raises the errors of the Signer port, or ReadOtherwise if the signer read a different file. In both cases
+        Raises the errors of the Signer port, or ChangedSinceReading if the signer read a different file. In both cases
         nothing is signed.
         """
         sent_act, now = SentAct(decision_id, Sign(actor), key), datetime.now(UTC)

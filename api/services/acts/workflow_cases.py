@@ -56,7 +56,7 @@ class WorkflowActs:
         """Check an act's files and text; return (case, whether the act is new).
 
         The case is None unless this act may restart its workflow. Raises DocumentMissing, Unknown, and for a new
-        act SignUnprintable.
+        act CharacterUnprintable.
         """
         request = act.request
         self.file_access.check_may_attach(request.actor, request.attached_files)

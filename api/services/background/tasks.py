@@ -175,7 +175,7 @@ class BatchSigner:
 
         Raises:
             IdempotencyKeyReused: the key was used for a different batch.
-            KeyNeeded: the actor must confirm with a passkey first.
+            AccountRequiresPasskey: the actor must confirm with a passkey first.
         """
         DECISIONS.check_proved(actor)
         account_id = actor.account_id

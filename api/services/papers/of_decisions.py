@@ -30,7 +30,7 @@ from suyton.domain.decision.issue import (
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentKind, DraftPaper
-from suyton.domain.errors import NotDrawn, PrizeUncertain
+from suyton.domain.errors import DocumentUnavailable, PrizeUncertain
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -248,7 +248,7 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
     decision = apply_later_amendments(sources, sources.case_queries.get_decision(nomination.decision_id))
     found = [one for one in decision.standing if one.nomination_id == nomination.id]
     if not found:
-        raise NotDrawn(paper=NoticePaper.NOTICE_OF_AWARD.value)
+        raise DocumentUnavailable(paper=NoticePaper.NOTICE_OF_AWARD.value)
     office = sources.office_of(decision.province_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     if nomination.is_decided_above and nomination.decided_at:

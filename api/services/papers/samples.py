@@ -97,7 +97,7 @@ def render_letterhead_samples(
 def check_word_template(
     sources: PaperSources, province_id: str, draft: DraftPaper, template: DocumentReference
 ) -> None:
-    """Raise TemplateFailed or FileTooHard unless the template renders with sample data."""
+    """Raise TemplateFailed or FileTooComplex unless the template renders with sample data."""
     kind = DocumentKind(draft.value)
     content = _build_sample_paper_content(sources, kind, sources.office_of(province_id), SAMPLE_TIME)
     sources.drafts.render_draft(kind, content, sources.read_uploaded_template(template))

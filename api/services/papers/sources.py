@@ -19,7 +19,7 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind, DocumentReference
-from suyton.domain.errors import NotDrawn
+from suyton.domain.errors import DocumentUnavailable
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
@@ -157,4 +157,4 @@ class Ending(StrEnum):
 
 def check_paper_available(paper: StrEnum, available: tuple[StrEnum, ...]) -> None:
     if paper not in available:
-        raise NotDrawn(paper=paper.value)
+        raise DocumentUnavailable(paper=paper.value)

@@ -7,7 +7,7 @@ from datetime import date
 from api.services.acts.openings import choose_nomination_rulebook
 from api.services.queries.open_awards import AwardOpening
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.errors import UnitsAlone
+from suyton.domain.errors import AwardOnlyForBlocUnits
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Claim, SubjectRecord
@@ -71,5 +71,5 @@ def list_award_suggestions(
 def _is_route_open(nominee: Candidature, rule: AwardRule, opening: AwardOpening) -> bool:
     try:
         return route_begins_in_bloc(nominee, rule) is bool(opening.round)
-    except UnitsAlone:
+    except AwardOnlyForBlocUnits:
         return False

@@ -123,7 +123,7 @@ def _may_do_task(case: StoredCase, task: Task, actor: Actor, at: datetime) -> bo
 # --- what a refused act needs first ---
 
 _WAITS_FOR_TASKS = (
-    *(errors.WrongStage, errors.NominationNotReady, errors.BlocTakesNone, errors.ScoreMissing),
+    *(errors.WrongStage, errors.NominationNotReady, errors.BlocNotAcceptingNominations, errors.ScoreMissing),
     *(errors.SecondBallotDue, errors.CaseHeld, errors.ConsultationOpen, errors.OpinionRequired),
 )
 """The refusals whose missing steps are the open tasks of the case."""

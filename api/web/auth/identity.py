@@ -199,7 +199,7 @@ async def change_password(
     Raises:
         SignInRefused: the current password is wrong.
         TooManyAttempts: the rate limit is reached.
-        PasswordShort, PasswordKnown: the new password is too weak.
+        PasswordShort, PasswordTooWeak: the new password is too weak.
     """
     await authenticate_with_password(request, account.login, current_password, at)
     current_secret = request.headers.get("authorization", "").partition(" ")[2] or read_session_secret(request)

@@ -91,7 +91,7 @@ def render_sample_papers(
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers to validate an office's details before they take effect.
 
-    Raises SignUnprintable, TemplateFailed, and the errors of :meth:`IssuingOffice.check_symbols_and_legal_bases`.
+    Raises CharacterUnprintable, TemplateFailed, and the errors of :meth:`IssuingOffice.check_symbols_and_legal_bases`.
     """
     on = to_local_date(at)
     office.check_symbols_and_legal_bases(on)

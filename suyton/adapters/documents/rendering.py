@@ -18,7 +18,7 @@ from suyton.adapters.documents.paper_text import clean_for_printing
 from suyton.adapters.documents.templates_folder import TemplatesFolder
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
-from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed
+from suyton.domain.errors import CharacterUnprintable, DomainError, NameHasLineBreak, TemplateFailed
 
 Content = Mapping[str, object]
 """A paper's JSON-serializable data: strings, integers, lists and mappings."""
@@ -98,12 +98,12 @@ class TypstRenderer:
 
         Raises:
             TemplateFailed: the template has an error; names the template, line and field.
-            SignUnprintable: no available font has one of the text's characters.
+            CharacterUnprintable: no available font has one of the text's characters.
         """
         return self._render_cached(kind, _serialize_content_with_qr_code(content), at)
 
     def check_printable(self, text: str) -> None:
-        """Raise SignUnprintable if no available font has one of the text's characters."""
+        """Raise CharacterUnprintable if no available font has one of the text's characters."""
         if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
         content_json = _serialize_content_with_qr_code({"title": SIGNS, "text": text})
@@ -116,7 +116,7 @@ class TypstRenderer:
                 raise _convert_typst_error(SIGNS, error) from error
 
     def check_name_printable(self, name: str) -> None:
-        """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
+        """Check that a name prints on one line. Raises NameHasLineBreak, CharacterUnprintable."""
         if "".join(name.splitlines()) != name:
             raise NameHasLineBreak()
         self.check_printable(name)
@@ -163,9 +163,9 @@ def _serialize_content_with_qr_code(content: Content) -> str:
 
 
 def _convert_typst_error(template: str, error: typst.TypstError) -> DomainError:
-    """Convert a Typst error to TemplateFailed, or to SignUnprintable for a missing glyph."""
+    """Convert a Typst error to TemplateFailed, or to CharacterUnprintable for a missing glyph."""
     if unprintable := _MISSING_GLYPH.search(error.message):
-        return SignUnprintable(sign=unprintable["sign"])
+        return CharacterUnprintable(sign=unprintable["sign"])
     found = _TYPST_ERROR.search(error.diagnostic)
     if found is None:
         return TemplateFailed(template=template, line=0, problem=error.message)

@@ -460,4 +460,4 @@ def convert_error_to_refusal(error: DataFileFault) -> errors.DomainError:
         provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
         return errors.RuleBelowLaw(source=law.source, provision=provision, award=award)
     needs = error.needs if isinstance(error, Unfounded) else rule
-    return errors.RuleUnfounded(rule=rule, needs=needs, award=award)
+    return errors.RequiredRuleMissing(rule=rule, needs=needs, award=award)

@@ -11,7 +11,7 @@ from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.limits import LIMITS, LONG_SPREADSHEET_LIMITS, MB, get_read_limits
 from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_SPREADSHEET, parse_worksheets_from_output
-from suyton.domain.errors import FileTooHard
+from suyton.domain.errors import FileTooComplex
 
 __all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_encoded_worksheets", "read_worksheets"]
 
@@ -54,7 +54,7 @@ def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, i
     read = _read_long_spreadsheet_in_sandbox if is_long else _read_in_sandbox
     try:
         return read(data, guess_encoding)
-    except FileTooHard:
+    except FileTooComplex:
         seconds, memory = str(limits.cpu_seconds), f"{limits.memory_mb} MB"
         raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None
 

@@ -438,15 +438,15 @@ def validate_ballot_paper(
     """Validate a voter's choices and return the full paper, with one choice per candidate.
 
     The paper omits ``recused_ids``. ``default_choice`` fills blank lines where a choice is required. Where voters only
-    mark candidates, an unmarked one counts as “no”. Raises PaperForeign, OwnLine, PaperIncomplete, NotAMark or
+    mark candidates, an unmarked one counts as “no”. Raises BallotPaperHasUnknownNames, VoteOnOwnNomination, PaperIncomplete, NotAMark or
     TooManyMarks.
     """
     foreign = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
     if foreign:
-        raise errors.PaperForeign(names=errors.ListFact(foreign))
+        raise errors.BallotPaperHasUnknownNames(names=errors.ListFact(foreign))
     answered = [one.unit_name for one in slate if one.nomination_id in {*recused_ids} & {*choices}]
     if answered:
-        raise errors.OwnLine(names=errors.ListFact(answered))
+        raise errors.VoteOnOwnNomination(names=errors.ListFact(answered))
     slate = [one for one in slate if one.nomination_id not in recused_ids]
     completed: dict[str, Choice] = dict(choices)
     sections = split_paper_by_award(slate, rules)

@@ -35,7 +35,7 @@ ENTRY_REFUSALS = (
     errors.DayTooEarly,
     errors.NoCandidates,
     errors.NoSecondBallot,
-    errors.PaperForeign,
+    errors.BallotPaperHasUnknownNames,
     errors.VotesMissing,
     errors.VotesListedTwice,
     errors.MorePapersThanVoters,
@@ -212,7 +212,7 @@ def tally_paper_count(
 def check_only_candidates_listed(ballot: Ballot, count: PaperCount) -> None:
     listed = Counter(one.nomination_id for one in count.votes)
     if foreign := sorted(listed.keys() - {one.nomination_id for one in ballot.slate}):
-        raise errors.PaperForeign(names=", ".join(foreign))
+        raise errors.BallotPaperHasUnknownNames(names=", ".join(foreign))
     if twice := [one.unit_name for one in ballot.slate if listed[one.nomination_id] > 1]:
         raise errors.VotesListedTwice(names=", ".join(twice))
 

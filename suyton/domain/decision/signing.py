@@ -19,7 +19,7 @@ BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 
 BATCH_FATAL_ERRORS = (
     errors.WrongSecret,
-    errors.KeyResting,
+    errors.SigningKeyLockedOut,
     errors.TokenAbsent,
     errors.KeyMissing,
     errors.CertificateExpired,
@@ -217,12 +217,12 @@ class OpenedPaper:
     """SHA-256 hash of the file that was read."""
 
     def check_same_file_as_read(self, prepared: Decision) -> None:
-        """Raise ReadOtherwise unless the file to be signed is exactly the file that the signer read.
+        """Raise ChangedSinceReading unless the file to be signed is exactly the file that the signer read.
 
         Since the reading, a unit may have been renamed, the base wage raised or a template changed.
         """
         if self.sha256 and prepared.paper and self.sha256 != prepared.paper.sha256:
-            raise errors.ReadOtherwise(title=prepared.title)
+            raise errors.ChangedSinceReading(title=prepared.title)
 
 
 def hash_decision_content(decision: Decision) -> str:

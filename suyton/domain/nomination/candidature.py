@@ -312,7 +312,7 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
     """Validate the candidature against the award's rule, and return its route.
 
     Raises:
-        RouteUnknown, UnitsAlone: the award is not given for this kind of commendation, or only to
+        RouteUnknown, AwardOnlyForBlocUnits: the award is not given for this kind of commendation, or only to
             units.
         SubjectNotAllowed: the award is not for this kind of subject.
         ParticularUnfit, StateOrderUnknown: see :meth:`Particulars.check`.

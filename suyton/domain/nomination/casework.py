@@ -93,7 +93,7 @@ class AssignOfficer(OnCasework):
     """The new officer's account; by default the caller's."""
     endpoint = Endpoint("/officer", "Take a dossier, or give it to a colleague", schema="OfficerAssignment")
     example = {"officer_id": "so-noi-vu"}
-    refusals = [errors.NotAColleague, errors.NoWorkLeft]
+    refusals = [errors.NotAColleague, errors.CaseNeedsNoOfficer]
 
 
 class ReleaseOfficer(OnCasework):
@@ -127,7 +127,7 @@ def build_casework_entry(
     )
     permit = PROCEDURE.permit(kind, stage, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at)
     if officer and not needs_officer(case):
-        raise errors.NoWorkLeft()
+        raise errors.CaseNeedsNoOfficer()
     if officer and not officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
         raise errors.NotAColleague()
     if current and current.account_id not in {act.actor.account_id, instead_of}:

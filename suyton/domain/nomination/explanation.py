@@ -454,7 +454,7 @@ def preview_route_and_eligibility(
 ) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
-    Raises AwardUnknown, RouteUnknown or UnitsAlone.
+    Raises AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
     """
     award = rulebook.award(claim.award_id)
     within = is_subject_within_unit(record.kind, record.subject_id, record.unit_id)

@@ -14,7 +14,14 @@ from itertools import product
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.departures import CORRECTION, UNDO, USUAL
-from suyton.domain.errors import BirthsDiffer, ListFact, ParticularUnfit, RatingsDiffer, RecordsNotJoinable, RecordStays
+from suyton.domain.errors import (
+    BirthsDiffer,
+    ListFact,
+    ParticularUnfit,
+    RatingsDiffer,
+    RecordNotMovable,
+    RecordsNotJoinable,
+)
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_role_scopes
 from suyton.domain.record.identity import check_personal_details, do_births_agree, format_birth
@@ -100,13 +107,13 @@ def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Sub
 
     Raises:
         NotAuthorised: the actor does not act for the standing body of both units.
-        RecordStays: it is the record of a unit, or the person is already at that unit.
+        RecordNotMovable: it is the record of a unit, or the person is already at that unit.
         BirthsDiffer, RatingsDiffer: the records cannot be one person's.
     """
     newest = person.linked.newest
     require_move_permission(person.subject, act)
     if newest.id == newest.unit_id or newest.unit_id == target.subject.unit_id:
-        raise RecordStays(name=newest.name)
+        raise RecordNotMovable(name=newest.name)
     return _link_people(target, person, RecordAct.CARRY, act)
 
 

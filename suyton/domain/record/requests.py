@@ -51,7 +51,7 @@ class CarryRecord(OnRecord):
     unit_id: Id
     endpoint = Endpoint("/unit", "Move a person's record to their new unit", name="carry", schema="RecordCarrying")
     example = {"unit_id": "so-y-te"}
-    refusals = [errors.RecordStays, errors.BirthsDiffer, errors.RatingsDiffer]
+    refusals = [errors.RecordNotMovable, errors.BirthsDiffer, errors.RatingsDiffer]
 
 
 class JoinRecords(OnRecord):

@@ -113,10 +113,10 @@ def get_total_only_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
 
 
 def get_table_scale(round_: BlocRound, version: int) -> TableScale:
-    """Return the score table's scale. Raise NoScoreTable, or OtherTable if ``version`` is not current."""
+    """Return the score table's scale. Raise NoScoreTable, or ScoreSheetOutdated if ``version`` is not current."""
     table = get_score_table(round_)
     if table.version != version:
-        raise errors.OtherTable(given=version, version=table.version)
+        raise errors.ScoreSheetOutdated(given=version, version=table.version)
     return TableScale(table)
 
 

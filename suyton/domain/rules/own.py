@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 from typing import TypeVar
 
-from suyton.domain.errors import AlreadySo, Unknown
+from suyton.domain.errors import RuleAlreadySet, Unknown
 from suyton.domain.names import slugify_name
 from suyton.domain.rules.terms import AwardCategory, Citation
 
@@ -117,7 +117,7 @@ class OwnRules:
     awards: tuple[OwnAward, ...] = ()
 
     def with_override(self, override: OwnRule | OwnDay) -> "OwnRules":
-        """Return the next edition with this rule or day set; raise AlreadySo if nothing changes."""
+        """Return the next edition with this rule or day set; raise RuleAlreadySet if nothing changes."""
         if isinstance(override, OwnDay):
             days = tuple(sorted(_add_or_replace_override(self.days, override), key=lambda own: own.day))
             return replace(self, edition=self.edition + 1, days=days)
@@ -161,7 +161,7 @@ class OwnRules:
 
 def _add_or_replace_override(overrides: tuple[OverrideT, ...], override: OverrideT) -> tuple[OverrideT, ...]:
     if override in overrides:
-        raise AlreadySo()
+        raise RuleAlreadySet()
     by_key = {own.key: own for own in overrides} | {override.key: override}
     return tuple(by_key.values())
 

@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import AwardRetired, AwardUnknown, ListFact, RouteUnknown, UnitsAlone
+from suyton.domain.errors import AwardOnlyForBlocUnits, AwardRetired, AwardUnknown, ListFact, RouteUnknown
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone, select_allowances_for_bloc
 
 # These types are defined in terms.py and re-exported here.
@@ -210,7 +210,7 @@ class AwardRule:
         Raises:
             RouteUnknown: the award is not given for this kind.
             AwardRetired: the province no longer gives the award.
-            UnitsAlone: a bloc gives it only to its units, not to anybody within one.
+            AwardOnlyForBlocUnits: a bloc gives it only to its units, not to anybody within one.
         """
         if self.is_retired:
             raise AwardRetired(award=self.id)
@@ -220,7 +220,7 @@ class AwardRule:
             raise RouteUnknown(award=self.id, kind=kind.value, given=given)
         found = routes.get(within, routes[False])
         if within and found[0] is Station.BLOC:
-            raise UnitsAlone(award=self.id)
+            raise AwardOnlyForBlocUnits(award=self.id)
         return found
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:

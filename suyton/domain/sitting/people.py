@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from suyton.domain.authority import Appointment
 from suyton.domain.calendar import end_of_day, to_local_date
-from suyton.domain.errors import ListFact, MemberCame, NotASeat
+from suyton.domain.errors import ListFact, MemberIsPresent, NotASeat
 from suyton.domain.procedure import drop_empty_values
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.state import Sitting
@@ -49,7 +49,7 @@ def record_attendance(sitting: Sitting, present_ids: Collection[str]) -> Sitting
 
     Raises:
         NotASeat: somebody is neither a member nor a stand-in.
-        MemberCame: both a member and their stand-in are recorded.
+        MemberIsPresent: both a member and their stand-in are recorded.
     """
     seats = {seat.account_id: seat for seat in sitting.seats}
     unknown = set(present_ids) - set(seats) - {one.account_id for one in sitting.stand_ins}
@@ -57,7 +57,7 @@ def record_attendance(sitting: Sitting, present_ids: Collection[str]) -> Sitting
         raise NotASeat(names=ListFact(sorted(unknown)))
     for one in sitting.stand_ins:
         if {one.account_id, one.member_id} <= set(present_ids):
-            raise MemberCame(member=seats[one.member_id].name, name=one.name)
+            raise MemberIsPresent(member=seats[one.member_id].name, name=one.name)
     return replace(
         sitting,
         present=tuple(account_id for account_id in present_ids if account_id in seats),

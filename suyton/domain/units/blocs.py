@@ -12,7 +12,7 @@ from enum import StrEnum
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.calendar import to_local_date
 from suyton.domain.departures import USUAL
-from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember, OwnUnitGains
+from suyton.domain.errors import ChangeGivesOwnRole, LeaderIsAlsoDeputy, MemberElsewhere, NameTaken, NotAMember
 from suyton.domain.names import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES, build_role_scopes
@@ -115,8 +115,8 @@ def set_bloc_leaders_and_members(
 ) -> Step[BlocYear]:
     """Set a bloc's leader, deputy and members for a year, as given in ``plan``.
 
-    Raises NotAuthorised, WrongStage (the year's round is open), LeadersAlike, NotAMember, UnitMerged or UnitDissolved
-    (of leader or deputy), MemberElsewhere, or OwnUnitGains if the actor would become leader or deputy.
+    Raises NotAuthorised, WrongStage (the year's round is open), LeaderIsAlsoDeputy, NotAMember, UnitMerged or UnitDissolved
+    (of leader or deputy), MemberElsewhere, or ChangeGivesOwnRole if the actor would become leader or deputy.
     """
     permission = PROCEDURE.permit(BlocAct.ROTATE, stage, act.actor, role_scopes, act.at)
     check_bloc_year(plan, units, act, other_bloc_members)
@@ -136,7 +136,7 @@ def build_bloc_year_facts(plan: BlocYear) -> dict[str, str]:
 def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_members: Collection[str]) -> None:
     leader_unit_id, deputy_unit_id = plan.leader_unit_id, plan.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
-        raise LeadersAlike()
+        raise LeaderIsAlsoDeputy()
     day = to_local_date(act.at)
     for unit_id in (leader_unit_id, deputy_unit_id):
         units.check_active(unit_id, day)
@@ -153,4 +153,4 @@ def _check_actor_gains_no_leader_role(plan: BlocYear, units: UnitHistories, act:
     for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
         is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)
         if is_officer and not actor.holds_during(role, scope_id, act.at, None):
-            raise OwnUnitGains(unit=units.get_history(unit_id).name_on(to_local_date(act.at)))
+            raise ChangeGivesOwnRole(unit=units.get_history(unit_id).name_on(to_local_date(act.at)))

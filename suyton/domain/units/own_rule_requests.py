@@ -65,10 +65,10 @@ class SetRule(OnOwnRules):
     refusals = [
         errors.RuleValueWrong,
         errors.RuleBelowLaw,
-        errors.RuleUnfounded,
+        errors.RequiredRuleMissing,
         errors.RuleConflict,
         errors.AwardUnknown,
-        errors.AlreadySo,
+        errors.RuleAlreadySet,
     ]
 
     @property
@@ -109,7 +109,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
         errors.RuleBelowLaw,
         errors.RuleConflict,
         errors.AwardUnknown,
-        errors.AlreadySo,
+        errors.RuleAlreadySet,
     ]
 
     @property
@@ -133,7 +133,7 @@ class TakeBackRule(OnOwnRules):
     endpoint = Endpoint("/rules/end", "Use the common rule again")
     example = {"rule": "council_ballot.quorum", "award_id": "",
                "remark": "Quy chế mới không còn quy định"}  # fmt: skip
-    refusals = [errors.RuleUnfounded, errors.RuleConflict]
+    refusals = [errors.RequiredRuleMissing, errors.RuleConflict]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
@@ -176,7 +176,7 @@ class SetAward(OnOwnRules):
                "source": "Quyết định 71/2026/QĐ-UBND Điều 3", "is_checked": True, "name_en": "Outstanding citizen",
                "begins_in_bloc": False, "conditions": ["never_held", "not_posthumous"], "standards": [],
                "prize_multiple": "", "prize_vnd": "20000000", "award_id": ""}  # fmt: skip
-    refusals = [errors.OwnAwardInvalid, errors.RuleConflict, errors.NameTaken, errors.AlreadySo]
+    refusals = [errors.OwnAwardInvalid, errors.RuleConflict, errors.NameTaken, errors.RuleAlreadySet]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())
@@ -213,7 +213,7 @@ class SetDay(OnOwnRules):
     endpoint = Endpoint("/days", "Set a provincial day off or working day")
     example = {"day": "2026-06-12", "is_worked": False, "occasion": "Ngày thành lập tỉnh",
                "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
-    refusals = [errors.AlreadySo]
+    refusals = [errors.RuleAlreadySet]
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         citation = Citation(self.source, self.is_checked)

@@ -185,7 +185,7 @@ class UseTemplate(OnProvinceSettings):
             "draft_template", "to-trinh.docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
         ),
     }
-    refusals = [errors.TemplateFailed, errors.FileTooHard, errors.DossierIncomplete]
+    refusals = [errors.TemplateFailed, errors.FileTooComplex, errors.DossierIncomplete]
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         if self.template is None:
@@ -261,7 +261,7 @@ class DemandKeys(OnProvinceSettings):
     keyed_roles: tuple[str, ...] = ()
     endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
     example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
-    refusals = [errors.OfficeUnknown, errors.KeyFirst]
+    refusals = [errors.OfficeUnknown, errors.OwnPasskeyMissing]
 
     def apply_change(self, case: ProvinceSettings, act: Act, rulebook: Rulebook) -> Change[ProvinceSettings]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)

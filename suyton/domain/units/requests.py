@@ -9,7 +9,7 @@ from suyton.domain.request import BaseRequest, Id, Line, Reason, Text, Year
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs, changes
 
-_NAME_REFUSALS = (errors.SignUnprintable, errors.NameHasLineBreak)
+_NAME_REFUSALS = (errors.CharacterUnprintable, errors.NameHasLineBreak)
 _CHANGE_REFUSALS = (errors.ChangeIncomplete, errors.ChangeTooEarly, *_NAME_REFUSALS)
 
 
@@ -49,7 +49,7 @@ class SetUnitParent(OnUnit):
     """One of `GET /units`; empty for no parent."""
     endpoint = Endpoint("/parent", "Place a unit under another", name="set_parent", schema="UnitParent")
     example = {"parent_id": "so-y-te"}
-    refusals = [errors.ParentCycle, errors.OwnUnitGains, errors.UnitMerged, errors.UnitDissolved]
+    refusals = [errors.ParentCycle, errors.ChangeGivesOwnRole, errors.UnitMerged, errors.UnitDissolved]
 
 
 class RenameUnit(OnUnit):
@@ -95,7 +95,7 @@ class MergeUnit(OnUnit):
     refusals = [
         *DissolveUnit.refusals,
         errors.MergerCycle,
-        errors.OwnUnitGains,
+        errors.ChangeGivesOwnRole,
         errors.UnitMerged,
         errors.UnitDissolved,
     ]
@@ -112,7 +112,7 @@ class TakeBackUnitChange(OnUnit):
     reason: Reason
     endpoint = Endpoint("/taking-back", "Undo a unit's last change", name="take_back_change")
     example = {"reason": "Ghi nhầm đơn vị."}
-    refusals = [errors.CaseChanged, errors.NoUnitChange, errors.OwnUnitGains]
+    refusals = [errors.CaseChanged, errors.NoUnitChange, errors.ChangeGivesOwnRole]
 
 
 class FoundBloc(BaseRequest):
@@ -140,8 +140,8 @@ class RotateBloc(BaseRequest):
     example = {"leader_unit_id": "so-khoa-hoc", "deputy_unit_id": "so-lao-dong"}
     refusals = [
         errors.WrongStage,
-        errors.LeadersAlike,
-        errors.OwnUnitGains,
+        errors.LeaderIsAlsoDeputy,
+        errors.ChangeGivesOwnRole,
         errors.NotAMember,
         errors.MemberElsewhere,
         errors.UnitMerged,

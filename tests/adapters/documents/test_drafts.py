@@ -13,7 +13,7 @@ from docx.oxml.parser import parse_xml
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR, WordDraftRenderer
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
-from suyton.domain.errors import FileTooHard, TemplateFailed
+from suyton.domain.errors import FileTooComplex, TemplateFailed
 from suyton.papers.decision import build_decision_content
 from suyton.papers.draft_fields import list_template_fields
 from suyton.papers.draft_samples import SAMPLE_TIME, SAMPLE_UNIT, build_sample_decision, build_sample_nomination
@@ -243,7 +243,7 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
 def test_a_template_that_never_ends_is_ended(tmp_path):
     loops = "{% for a in range(99999) %}{% for b in range(99999) %}{% endfor %}{% endfor %}"
     own_template(tmp_path, loops)
-    with pytest.raises(FileTooHard):
+    with pytest.raises(FileTooComplex):
         WordDraftRenderer(tmp_path, seconds=3).render_draft(LETTER, SAID[LETTER])
 
 

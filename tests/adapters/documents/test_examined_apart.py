@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters import sandbox
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
-from suyton.domain.errors import CheckerBusy, FileTooHard
+from suyton.domain.errors import CheckerBusy, FileTooComplex
 
 pytestmark = pytest.mark.slow
 
@@ -26,7 +26,7 @@ def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_examined(file):
     # No process of Python is ready this soon: it is ended while it reads.
     hurried = SandboxedExaminer(None, seconds=0)
     for _ in range(sandbox.MAX_CONCURRENT + 1):
-        with pytest.raises(FileTooHard):
+        with pytest.raises(FileTooComplex):
             hurried.examine_signatures(file)
     assert not SandboxedExaminer(None).examine_signatures(file).readable
 
@@ -35,7 +35,7 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
     monkeypatch.setattr(sandbox, "MEMORY_MB", 40)
     with file.open("r+b") as opened:
         opened.truncate(100_000_000)
-    with pytest.raises(FileTooHard):
+    with pytest.raises(FileTooComplex):
         SandboxedExaminer(None).examine_signatures(file)
 
 

@@ -11,7 +11,7 @@ from PIL import Image
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.sandbox import MAX_CONCURRENT, MAX_WAITING, SandboxedProcess
-from suyton.domain.errors import CheckerBusy, FileTooHard
+from suyton.domain.errors import CheckerBusy, FileTooComplex
 
 pytestmark = pytest.mark.slow
 
@@ -55,7 +55,7 @@ def test_a_published_photo_is_white_where_it_was_transparent(store):
 
 
 def test_what_is_no_page_at_all_is_given_up(store):
-    with pytest.raises(FileTooHard):
+    with pytest.raises(FileTooComplex):
         PagePreviews(store).words(store_pdf(store, b"%PDF-1.7\nnothing"))
 
 
@@ -64,12 +64,12 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
 
     def hard(_: SandboxedProcess, module: str, page: str, *, given: bytes) -> bytes:
         tried.append(page)
-        raise FileTooHard()
+        raise FileTooComplex()
 
     monkeypatch.setattr(SandboxedProcess, "run_module", hard)
     previews, sha256 = PagePreviews(store), store_pdf(store, scanned("PDF"))
     for page in range(1, 5):
-        with pytest.raises(FileTooHard):
+        with pytest.raises(FileTooComplex):
             previews.picture(sha256, page)
     assert tried == ["1"]
     assert previews.picture(sha256, 10**9) == b""

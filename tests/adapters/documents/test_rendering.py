@@ -11,7 +11,7 @@ import pytest
 from suyton.adapters.documents.rendering import RenderedPdf, TypstRenderer
 from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
-from suyton.domain.errors import SignUnprintable, TemplateFailed
+from suyton.domain.errors import CharacterUnprintable, TemplateFailed
 from tests.adapters.documents.samples import AS_MARKUP, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
 from tests.papers.samples import AT, GRANT, long_grant, paper_content
@@ -162,6 +162,6 @@ def test_invisible_characters_are_left_out(sign):
 
 @pytest.mark.parametrize("sign", ["😀", "中"])
 def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(sign):
-    with pytest.raises(SignUnprintable) as refusal:
+    with pytest.raises(CharacterUnprintable) as refusal:
         render_paper({**DECISION, "authority": f"CHỦ TỊCH {sign}"})
     assert refusal.value.facts == {"sign": sign}

@@ -16,7 +16,14 @@ from suyton.adapters.rules.own import (
 )
 from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issue import calculate_prize
-from suyton.domain.errors import AlreadySo, AwardUnknown, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
+from suyton.domain.errors import (
+    AwardUnknown,
+    RequiredRuleMissing,
+    RuleAlreadySet,
+    RuleBelowLaw,
+    RuleValueWrong,
+    Unknown,
+)
 from suyton.domain.rules.edition import Origin, list_edition_differences
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
@@ -119,8 +126,8 @@ def test_what_stands_beside_a_rule_goes_with_it():
         (rule("dossier", "submission_letter", "a_cake", award_id=MERIT), RuleValueWrong),
         (rule("route.sudden", "bloc", "appraisal", "decision", award_id=MERIT), RuleValueWrong),
         (rule("bloc_ballot.tie", "coin"), RuleValueWrong),
-        (rule("bloc_ballot.second_ballots", "1", award_id=MERIT), RuleUnfounded),
-        (rule("policy.equal_scores", "group"), RuleUnfounded),
+        (rule("bloc_ballot.second_ballots", "1", award_id=MERIT), RequiredRuleMissing),
+        (rule("policy.equal_scores", "group"), RequiredRuleMissing),
         (rule("cut_off", "10/12"), AwardUnknown),
         (rule("cut_off", "10/12", award_id="none"), AwardUnknown),
         (rule("route.sudden", "appraisal", "decision", award_id=FLAG), AwardUnknown),
@@ -137,7 +144,7 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     quota = rule("bloc_ballot.quota", "2", award_id=MERIT)
     own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
-    with pytest.raises(RuleUnfounded):
+    with pytest.raises(RequiredRuleMissing):
         PACKS.apply_province_rules(own.without_override(quota)).require_no_new_fault(now, TODAY)
 
 
@@ -184,7 +191,7 @@ def test_a_day_of_the_provinces_own_takes_precedence():
 
 def test_setting_the_same_again_says_so():
     one = rule("council_ballot.quorum", "3/4")
-    with pytest.raises(AlreadySo):
+    with pytest.raises(RuleAlreadySet):
         having(one, one)
 
 

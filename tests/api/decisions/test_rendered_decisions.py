@@ -28,7 +28,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
+from suyton.domain.errors import DocumentUnavailable, NotAuthorised, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.units.organisation import Unit
@@ -206,7 +206,7 @@ def test_a_notice_of_award_names_decision_and_recipient():
 
 def test_no_notice_of_award_for_a_name_that_was_struck():
     sources = sources_of(nomination=replace(AWARDED, id="n-3"))
-    with pytest.raises(NotDrawn):
+    with pytest.raises(DocumentUnavailable):
         of_decisions.render_result_notice(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
 
 
@@ -261,5 +261,5 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
 def test_there_is_no_draft_to_read_once_it_is_signed():
     signed = replace(CODED, stage=DecisionStage.SIGNED)
     assert list_papers_for_reader(sources_of(signed), signed, CLERK) == ()
-    with pytest.raises(NotDrawn):
+    with pytest.raises(DocumentUnavailable):
         of_decisions.render_decision_pdf(sources_of(signed), signed.id, DecisionPaper.DRAFT, CLERK)

@@ -14,7 +14,7 @@ from suyton.domain.ballot.ballot import (
     split_paper_by_award,
     validate_ballot_paper,
 )
-from suyton.domain.errors import NotAMark, NotOnRoll, PaperForeign, PaperIncomplete, TooManyMarks
+from suyton.domain.errors import BallotPaperHasUnknownNames, NotAMark, NotOnRoll, PaperIncomplete, TooManyMarks
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm
 from tests.domain.cases import (
@@ -81,7 +81,7 @@ def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
     assert missing.value.facts == {"missing": "Unit b", "nomination_ids": B}
     rest = validate_ballot_paper(SLATE, rules, {A: Choice.NO}, default_choice=Choice.YES)
     assert rest == {A: Choice.NO, B: Choice.YES}
-    with pytest.raises(PaperForeign) as foreign:
+    with pytest.raises(BallotPaperHasUnknownNames) as foreign:
         validate_ballot_paper(SLATE, rules, {A: Choice.YES, B: Choice.NO, "x": Choice.YES})
     assert foreign.value.facts == {"names": "x"}
 

@@ -33,7 +33,7 @@ from tests.domain.by_hand import HandRule, paper_error, results_of
 from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
-REFUSED = (errors.OwnLine, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)
+REFUSED = (errors.VoteOnOwnNomination, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)
 
 
 @dataclass(frozen=True)

@@ -55,7 +55,7 @@ def test_the_tally_is_that_of_the_same_votes_in_a_box():
         ({"votes": (PaperVotes(ITEM, 14),)}, errors.VotesDoNotAddUp),
         ({"votes": (PaperVotes(ITEM, 15, 1),)}, errors.VotesDoNotAddUp),
         ({"votes": ()}, errors.VotesMissing),
-        ({"votes": (*ENTRY.votes, PaperVotes("other", 15))}, errors.PaperForeign),
+        ({"votes": (*ENTRY.votes, PaperVotes("other", 15))}, errors.BallotPaperHasUnknownNames),
         ({"votes": ENTRY.votes * 2}, errors.VotesListedTwice),
     ],
 )

@@ -23,7 +23,7 @@ from suyton.domain.ballot.published import (
     recount_published_votes,
     verify_published_count,
 )
-from suyton.domain.errors import OwnLine, PaperIncomplete
+from suyton.domain.errors import PaperIncomplete, VoteOnOwnNomination
 from suyton.domain.rules.terms import Ratio, Recusal
 from tests.domain.cases import MERIT, ballot, build_ballot_rule, candidate
 
@@ -60,7 +60,7 @@ def test_a_unit_has_no_line_on_itself_only_where_the_pack_says_so():
 def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
     ballot_box = box(Recusal.STAYS)
     assert validate_ballot_paper(SLATE, ballot_box.rules, {OTHER: Choice.NO}, {OWN}) == {OTHER: Choice.NO}
-    with pytest.raises(OwnLine) as refused:
+    with pytest.raises(VoteOnOwnNomination) as refused:
         validate_ballot_paper(SLATE, ballot_box.rules, {OWN: Choice.YES, OTHER: Choice.NO}, {OWN})
     assert refused.value.facts == {"names": "Unit u0"}
     with pytest.raises(PaperIncomplete):

@@ -122,7 +122,7 @@ def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
     step = set_bloc_leaders_and_members(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING)
     assert dict(step.entry.facts) == {"year": "2025", "leader": "c", "deputy": "a", "member_units": "a, b, c"}
-    with pytest.raises(errors.LeadersAlike):
+    with pytest.raises(errors.LeaderIsAlsoDeputy):
         set_bloc_leaders_and_members(make_bloc_year("c", "c"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.NotAMember):
         set_bloc_leaders_and_members(make_bloc_year("c", "d"), histories(), stage, WHERE, STANDING)

@@ -110,9 +110,9 @@ def test_a_draft_is_not_submitted_to_the_same_signer_again():
 
 
 def test_what_the_chairman_signs_himself_goes_before_no_one_else():
-    with pytest.raises(errors.ChairmanAlone):
+    with pytest.raises(errors.OnlyChairmanMaySign):
         apply_request(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
-    with pytest.raises(errors.ChairmanAlone):
+    with pytest.raises(errors.OnlyChairmanMaySign):
         drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
     drafting.check_role_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
     drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, build_rulebook())

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.errors import DayAhead, NotCalledFor, ReasonMissing, WrongStage
+from suyton.domain.errors import DayAhead, ReasonMissing, StepNotNeeded, WrongStage
 from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
 from suyton.domain.nomination.limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.nomination.list_acts import ListAct
@@ -58,14 +58,14 @@ def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
     assert made.complaint is not None
     assert made.complaint.due_at is not None
     assert made.complaint.outcome is Outcome.COMPLAINT_MADE
-    with pytest.raises(NotCalledFor):
+    with pytest.raises(StepNotNeeded):
         apply_request(made, Complain(UNIT, "again"), RULES)
     answered = apply_request(made, AnswerComplaint(OFFICE, False, "it is not")).state
     assert answered.complaint is not None
     assert (answered.complaint.upheld, answered.complaint.answer) == (False, "it is not")
     assert (answered.stage, answered.reason) == ("refused", "not enough")
     assert answered.complaint.outcome is Outcome.COMPLAINT_REJECTED
-    with pytest.raises(NotCalledFor):
+    with pytest.raises(StepNotNeeded):
         apply_request(answered, AnswerComplaint(OFFICE, False, "no"))
     assert apply_request(answered, Complain(UNIT, "still"), RULES).state.complaint != answered.complaint
 

@@ -74,7 +74,7 @@ def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
 
 def test_what_leads_a_bloc_is_a_unit():
     flag = PACKS.select_rulebook_for_year(2024).award("provincial_emulation_flag")
-    with pytest.raises(errors.UnitsAlone):
+    with pytest.raises(errors.AwardOnlyForBlocUnits):
         validate_candidature_get_route(replace(PART, award_id=flag.id), flag)
 
 

@@ -178,7 +178,7 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
         apply_request(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)
     waived = apply_request(case, of_nomination.WaiveLateness(CHAIRMAN, "the post was late"), rules).state
     assert passes(waived, rules)
-    with pytest.raises(errors.NotCalledFor):
+    with pytest.raises(errors.StepNotNeeded):
         apply_request(waived, of_nomination.WaiveLateness(CHAIRMAN, "again"), rules)
     assert record_dossier_arrival(waived, rules, NOW + DAY) == waived
 

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import NotCalledFor, ObjectionOpen, PublicationNeeded, PublicationRuns, StepMissing
+from suyton.domain.errors import ObjectionOpen, ObjectionPeriodOpen, PublicationNeeded, StepMissing, StepNotNeeded
 from suyton.domain.nomination.incidents import Publication
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.procedure import NominationStage
@@ -24,7 +24,7 @@ PUBLISHED = apply_request(WAITING, InviteObjections(OFFICE), ASKING).state
 def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
     case = record_dossier_arrival(build_nomination(NominationStage.IN_APPRAISAL), build_rulebook(), NOW)
     assert case.publication is None
-    with pytest.raises(NotCalledFor):
+    with pytest.raises(StepNotNeeded):
         apply_request(case, InviteObjections(OFFICE), build_rulebook())
 
 
@@ -32,7 +32,7 @@ def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
     assert WAITING.publication == Publication(10)
     with pytest.raises(PublicationNeeded):
         apply_request(WAITING, PassAppraisal(OFFICE), ASKING)
-    with pytest.raises(PublicationRuns):
+    with pytest.raises(ObjectionPeriodOpen):
         apply_request(PUBLISHED, PassAppraisal(OFFICE), ASKING)
     objected = apply_request(PUBLISHED, RecordObjection(OFFICE, "Số liệu không đúng"), ASKING).state
     with pytest.raises(ObjectionOpen):
@@ -57,6 +57,6 @@ def test_an_act_that_the_publication_does_not_allow_yet_or_any_more_says_why():
         (replace(WAITING, publication=None), objection, "no_publication"),
         (PUBLISHED, InviteObjections(OFFICE), "published"),
     ):
-        with pytest.raises(NotCalledFor) as refusal:
+        with pytest.raises(StepNotNeeded) as refusal:
             apply_request(case, request, ASKING)
         assert refusal.value.facts == {"why": why}

@@ -65,7 +65,7 @@ def test_the_bodies_are_asked_in_turn_and_the_name_is_published_last():
     with pytest.raises(errors.PublicationNeeded):
         do(case, requests.ConcludeOpinions)
     case = do(case, requests.InviteObjections)
-    with pytest.raises(errors.PublicationRuns):
+    with pytest.raises(errors.ObjectionPeriodOpen):
         do(case, requests.ConcludeOpinions)
     assert do(case, requests.ConcludeOpinions, at=LATER).stage is NominationStage.AWAITING_DECISION
 

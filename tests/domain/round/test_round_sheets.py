@@ -95,7 +95,7 @@ def test_one_score_in_all_is_refused_once_there_is_a_table():
 def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
         self_scored(BARE)
-    with pytest.raises(errors.OtherTable) as other:
+    with pytest.raises(errors.ScoreSheetOutdated) as other:
         apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 

@@ -71,7 +71,7 @@ def test_the_absent_are_asked_again_on_those_tied_alone():
     held = hold_at(tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
     assert "uy-vien-13" in [task.account_id for task in council.list_open_tasks(held)]
-    with pytest.raises(errors.PaperForeign):
+    with pytest.raises(errors.BallotPaperHasUnknownNames):
         apply_request(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
     answer = {B: Choice.YES, C: Choice.NO}
     answered = apply_request(held, of_sitting.GiveOpinion(ABSENT, answer), COUNCIL_BOOK).state

@@ -149,7 +149,7 @@ def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
     first, _ = VOTING.agenda
     with pytest.raises(errors.PaperIncomplete):
         give_opinion(VOTING, 13, {first.nomination_id: Choice.YES})
-    with pytest.raises(errors.PaperForeign):
+    with pytest.raises(errors.BallotPaperHasUnknownNames):
         give_opinion(VOTING, 13, EVERY_YES | {"x": Choice.NO})
 
 

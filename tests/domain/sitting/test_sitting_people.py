@@ -70,7 +70,7 @@ def test_one_person_has_one_vote():
         record(CONVENED, replace(SENT, account_id="uy-vien-01"))
     with pytest.raises(errors.StandInHasSeat):
         record(record(CONVENED), replace(SENT, member_id="uy-vien-14"))
-    with pytest.raises(errors.MemberCame):
+    with pytest.raises(errors.MemberIsPresent):
         attend(record(CONVENED), *members(15), "pho-15")
     with pytest.raises(errors.NotASeat):
         record(CONVENED, replace(SENT, member_id="nobody"))

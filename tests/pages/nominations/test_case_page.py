@@ -10,7 +10,7 @@ from PIL import Image
 from api.pages.base.context import PageContext
 from api.pages.nominations.view import NominationView
 from suyton.domain.authority import Role
-from suyton.domain.errors import SignUnprintable
+from suyton.domain.errors import CharacterUnprintable
 from suyton.domain.task import Task
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.nominations.case_pages import text
@@ -73,7 +73,7 @@ async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
 
 async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, app, monkeypatch):
     def refuse(*_: object) -> None:
-        raise SignUnprintable(sign="🎉")
+        raise CharacterUnprintable(sign="🎉")
 
     monkeypatch.setattr(app.state.container.paper_sources.renderer, "render", refuse)
     page = await text(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")

@@ -37,7 +37,7 @@ class WordDraftRenderer:
             WordTemplateFaulty: a paragraph has an error, such as an unknown field. The error gives
                 the paragraph's number and text.
             WordTemplateUnfit: the template has an error that is not tied to a paragraph.
-            FileTooHard, CheckerBusy: see :meth:`SandboxedProcess.run_module`.
+            FileTooComplex, CheckerBusy: see :meth:`SandboxedProcess.run_module`.
         """
         encoded_template = b64encode(template or self.read_default_template(kind)).decode()
         request = json.dumps({"template": encoded_template, "content": content}).encode()

@@ -13,7 +13,7 @@ from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
 from suyton.adapters.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.domain.decision.signing import Examination
-from suyton.domain.errors import FileTooHard
+from suyton.domain.errors import FileTooComplex
 from suyton.ports.documents import RevocationStore
 
 EXAMINATION_ADAPTER = TypeAdapter(Examination)
@@ -40,13 +40,13 @@ class SandboxedExaminer:
         self._confined = SandboxedProcess(seconds=seconds)
 
     def examine_signatures(self, file: Path) -> Examination:
-        """Verify a PDF's signatures in the subprocess. Raises FileTooHard or CheckerBusy."""
+        """Verify a PDF's signatures in the subprocess. Raises FileTooComplex or CheckerBusy."""
         module = "suyton.adapters.documents.signing.check_process"
         output = self._confined.run_module(module, str(file), given=self._pickle_trust_snapshot())
         try:
             return EXAMINATION_ADAPTER.validate_json(output)
         except ValueError as error:
-            raise FileTooHard() from error
+            raise FileTooComplex() from error
 
     def _pickle_trust_snapshot(self) -> bytes:
         """Serialize the parsed trust store, so that the subprocess need not parse it again."""

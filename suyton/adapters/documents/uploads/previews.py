@@ -10,7 +10,7 @@ from PIL import Image
 from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
-from suyton.domain.errors import FileTooHard
+from suyton.domain.errors import FileTooComplex
 from suyton.ports import DocumentStore
 
 PREVIEWABLE_MEDIA_TYPES = frozenset(MEDIA_TYPES[kind] for kind in ("pdf", "png", "jpg"))
@@ -48,13 +48,13 @@ class PagePreviews:
 
     def _run_preview_process(self, sha256: str, page: int) -> bytes:
         if time.monotonic() < self._retry_after.get(sha256, 0):
-            raise FileTooHard()
+            raise FileTooComplex()
         with self._store.open(sha256) as content:
             file_bytes = content.read()
         try:
             return self._confined.run_module(
                 "suyton.adapters.documents.uploads.preview_process", str(page), given=file_bytes
             )
-        except FileTooHard:
+        except FileTooComplex:
             self._retry_after[sha256] = time.monotonic() + COOLDOWN_SECONDS
             raise

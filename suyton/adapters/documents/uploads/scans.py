@@ -44,7 +44,7 @@ class ScanReader:
         Raises:
             NotAScan: a file is neither a readable PDF nor a readable photo.
             ScanInParts: a PDF comes with other files, or there are too many photos.
-            FileTooHard, CheckerBusy, and the errors of the store.
+            FileTooComplex, CheckerBusy, and the errors of the store.
         """
         return self._read_cached(tuple(files))
 

@@ -8,7 +8,7 @@ from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerificationError
 
 from suyton.adapters.lazy import zxcvbn
-from suyton.domain.errors import PasswordKnown, PasswordShort
+from suyton.domain.errors import PasswordShort, PasswordTooWeak
 
 MIN_PASSWORD_LENGTH = 15
 """The minimum length where a password is the only factor (NIST SP 800-63B-4, 3.1.1.2)."""
@@ -30,12 +30,12 @@ def make_password_placeholder(at: datetime) -> str:
 
 
 def check_password_strength(password: str, personal_words: Iterable[str]) -> None:
-    """Raise PasswordShort, or PasswordKnown if it is easy to guess. There are no composition rules."""
+    """Raise PasswordShort, or PasswordTooWeak if it is easy to guess. There are no composition rules."""
     if len(password) < MIN_PASSWORD_LENGTH:
         raise PasswordShort(least=MIN_PASSWORD_LENGTH)
     graded = zxcvbn.zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
     if graded["score"] < MIN_PASSWORD_SCORE:
-        raise PasswordKnown()
+        raise PasswordTooWeak()
 
 
 class Passwords:

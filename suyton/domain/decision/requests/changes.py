@@ -90,7 +90,7 @@ class Reassign(OnDecision):
     signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
     endpoint = Endpoint("/reassignment", "Send a draft to another signer")
     example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
-    refusals = [errors.SameSigner, errors.DrafterCannotSign, errors.ChairmanAlone, errors.NoLiveAssignment]
+    refusals = [errors.SameSigner, errors.DrafterCannotSign, errors.OnlyChairmanMaySign, errors.NoLiveAssignment]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:

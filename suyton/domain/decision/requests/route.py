@@ -124,7 +124,7 @@ class Sign(OnDecision):
     """Whether the handler has loaded ``assignment`` from the database."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now. After signing, a new wage no longer changes the prizes."""
-    refusals = [*Prepare.refusals, errors.DrafterCannotSign, errors.ChairmanAlone]
+    refusals = [*Prepare.refusals, errors.DrafterCannotSign, errors.OnlyChairmanMaySign]
 
     def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.require_permission(case, act.at)

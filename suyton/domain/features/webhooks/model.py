@@ -153,7 +153,7 @@ class Subscribe(OnSubscription):
     endpoint = Endpoint("", "Subscribe another system to events")
     example = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton",
                "types": ["decision:nomination:awarded"]}  # fmt: skip
-    refusals = [errors.AddressUnfit, errors.EventTypeUnknown]
+    refusals = [errors.WebhookUrlInvalid, errors.EventTypeUnknown]
 
     def apply_change(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         check_webhook_url(self.address)
@@ -203,7 +203,7 @@ def record_key_proof_or_unsubscribe(case: Subscription, act: SubscriptionAct, at
 
 
 def check_webhook_url(url: str) -> None:
-    """Raise AddressUnfit unless this is a valid HTTP(S) URL without credentials."""
+    """Raise WebhookUrlInvalid unless this is a valid HTTP(S) URL without credentials."""
     try:
         parts = urlsplit(url)
         is_valid = parts.scheme in {"http", "https"} and parts.hostname and parts.port != 0
@@ -211,7 +211,7 @@ def check_webhook_url(url: str) -> None:
     except ValueError:
         is_valid = False
     if not is_valid or "@" in parts.netloc or not url.isascii() or not url.isprintable():
-        raise errors.AddressUnfit(given=url)
+        raise errors.WebhookUrlInvalid(given=url)
 
 
 def list_resend_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:

@@ -44,7 +44,7 @@ class Consult(OnNomination):
     notice = (AGENCY, "agency_asked")
     endpoint = Endpoint("/consultations", "Consult an agency")
     example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
-    refusals = [errors.AlreadyConsulted, errors.NobodyAnswers]
+    refusals = [errors.AlreadyConsulted, errors.AgencyHasNoAccount]
 
     def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.answer_by is not None and end_of_day(self.answer_by) <= at:
@@ -171,9 +171,9 @@ class InviteObjections(OnNomination):
         if awaited := opinions.list_awaited_opinions(case):
             raise errors.OpinionRequired(agency=awaited[0].agency_name)
         if case.publication is None:
-            raise errors.NotCalledFor(why="no_publication")
+            raise errors.StepNotNeeded(why="no_publication")
         if not opinions.is_publication_due(case):
-            raise errors.NotCalledFor(why="published" if case.publication.until else "publication_not_due")
+            raise errors.StepNotNeeded(why="published" if case.publication.until else "publication_not_due")
         until = deadline_in_working_days(act.at, case.publication.working_days, rulebook)
         published = replace(case.publication, until=until)
         return Change(replace(case, publication=published), {"until": until.isoformat()})
@@ -197,7 +197,7 @@ class RecordObjection(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
         if publication is None:
-            raise errors.NotCalledFor(why="no_publication")
+            raise errors.StepNotNeeded(why="no_publication")
         if publication.until is None:
             raise errors.StepMissing(act=NominationAct.INVITE_OBJECTIONS, role=Role.STANDING_OFFICER)
         objection = Objection(f"o{len(publication.objections) + 1}", self.text, act.at)
@@ -272,7 +272,7 @@ class WaiveLateness(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is None or late.waived_by:
-            raise errors.NotCalledFor(why="not_late")
+            raise errors.StepNotNeeded(why="not_late")
         role = rulebook.lateness_waived_by
         if not act.actor.holds(role, build_role_scopes(case)[role], act.at):
             raise errors.NotAuthorised(act=self.act.value, roles=role.value)

@@ -143,7 +143,7 @@ class Complain(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.open_complaint is not None:
-            raise errors.NotCalledFor(why="complaint_open")
+            raise errors.StepNotNeeded(why="complaint_open")
         due_at, answerer = complaint_answer_deadline(act.at, rulebook), get_complaint_answerer_role(case)
         made = Complaint(self.reason, act.at, due_at, answerer=answerer, about=case.stage.value)
         after = case.with_complaints((*case.complaints, made))
@@ -194,7 +194,7 @@ class AnswerComplaint(OnNomination):
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         complaint = case.open_complaint
         if complaint is None:
-            raise errors.NotCalledFor(why="no_complaint")
+            raise errors.StepNotNeeded(why="no_complaint")
         answered = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
         return Change(replace(case, complaint=answered), {"outcome": answered.outcome.value})
 
@@ -254,7 +254,7 @@ class RecordRecovery(OnNomination):
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.recovery is None:
-            raise errors.NotCalledFor(why="no_recovery")
+            raise errors.StepNotNeeded(why="no_recovery")
         left = case.recovery.money_left_vnd
         if left is not None and self.money_returned_vnd > left:
             raise errors.RecoveryTooMuch(due=str(left))

@@ -132,7 +132,7 @@ class RecordPresence(WithCurrentSeats):
         errors.PaperCountPending,
         errors.SittingNotYet,
         errors.NotASeat,
-        errors.MemberCame,
+        errors.MemberIsPresent,
         errors.NoCandidates,
         errors.NewTimeMissing,
         errors.DeadlineInPast,
@@ -195,7 +195,7 @@ class CorrectPresence(OnSitting):
     """See ``Sitting.asks_absent_only``."""
     endpoint = Endpoint("/presence-correction", "Correct who is present")
     example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
-    refusals = [errors.NotASeat, errors.MemberCame, errors.AlreadyVoted, errors.BallotClosed, errors.QuorumLost]
+    refusals = [errors.NotASeat, errors.MemberIsPresent, errors.AlreadyVoted, errors.BallotClosed, errors.QuorumLost]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         check_voting_open(case, act.at)

@@ -89,7 +89,7 @@ class GiveOpinion(OnSitting):
         errors.AlreadyVoted,
         errors.BallotClosed,
         errors.PaperIncomplete,
-        errors.PaperForeign,
+        errors.BallotPaperHasUnknownNames,
         errors.NotAMark,
         errors.TooManyMarks,
     ]
@@ -296,7 +296,7 @@ class EnterPaperCount(WithCurrentSeats):
     example = {"held_at": "2024-01-15T09:00:00+07:00", "ballot_papers": 2, "present": ["uy-vien-01", "uy-vien-02"],
                "votes": [{"nomination_id": EXAMPLE_ID, "yes": 2}],
                "minutes": example_file("ballot_minutes", "bien-ban-kiem-phieu.pdf")}  # fmt: skip
-    refusals = [errors.NotASeat, errors.MemberCame, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
+    refusals = [errors.NotASeat, errors.MemberIsPresent, errors.QuorumLost, *paper_count.ENTRY_REFUSALS]
     prefers_own_role = True
     logs_seat_changes = False
 

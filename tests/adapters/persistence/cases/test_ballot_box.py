@@ -15,13 +15,13 @@ from suyton.domain.errors import (
     AlreadyVoted,
     BallotClosed,
     BallotNotOpen,
+    BallotPaperHasUnknownNames,
     IdempotencyKeyReused,
     NotOnRoll,
-    OwnLine,
-    PaperForeign,
     PaperIncomplete,
     TooManyMarks,
     Unknown,
+    VoteOnOwnNomination,
     WrongStage,
 )
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
@@ -103,7 +103,7 @@ REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
     (NotOnRoll, build_actor("u1"), YES, 1),
     (NotOnRoll, SYSTEM_ACTOR, YES, 1),
     (PaperIncomplete, build_officer("u1"), dict(list(YES.items())[:1]), 1),
-    (PaperForeign, build_officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
+    (BallotPaperHasUnknownNames, build_officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
     (BallotNotOpen, build_officer("u1"), YES, -1),
     (BallotClosed, build_officer("u1"), YES, 48),
 ]
@@ -274,7 +274,7 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     database.cases.record_round(samples.opened_round())
     database.ballot_box.open(itself, "open", NOW)
     assert database.case_queries.get_ballot_view(BALLOT.id).ballot == itself
-    with pytest.raises(OwnLine):
+    with pytest.raises(VoteOnOwnNomination):
         database.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
     database.ballot_box.cast(BALLOT.id, build_officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)
     with pytest.raises(PaperIncomplete):

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.errors import NotAuthorised, RecordStays
+from suyton.domain.errors import NotAuthorised, RecordNotMovable
 from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -49,7 +49,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     records = database.subject_records
     with pytest.raises(NotAuthorised):
         records.carry("thuy", NEXT, build_officer(NEXT), "k", NOW)
-    with pytest.raises(RecordStays):
+    with pytest.raises(RecordNotMovable):
         records.carry("thuy", UNIT, STANDING, "k", NOW)
     receipt = records.carry("thuy", NEXT, STANDING, "k", NOW)
     assert records.carry("thuy", NEXT, STANDING, "k", NOW) == receipt
@@ -57,7 +57,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     assert [one.year for one in judged.honours] == [2022, 2021]
     assert [one.id for one in judged.initiatives] == ["sk-1"]
     assert records.list_nominee_namesakes(case) == []
-    with pytest.raises(RecordStays):
+    with pytest.raises(RecordNotMovable):
         records.carry("thuy", NEXT, STANDING, "again", NOW)
 
     records.part("thuy-2", "Hai người khác nhau", STANDING, "p", NOW)

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import ReadOtherwise
+from suyton.domain.errors import ChangedSinceReading
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
 
@@ -49,5 +49,5 @@ def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_oth
     read_drafts.record_api_download(SIGNER, DRAFT.id, THIRD_HASH)
     fetched = read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id]
     assert fetched.words != hash_decision_content(DRAFT)
-    with pytest.raises(ReadOtherwise):
+    with pytest.raises(ChangedSinceReading):
         fetched.check_same_file_as_read(replace(DRAFT, paper=rendered))

@@ -8,7 +8,7 @@ from sqlalchemy import update
 from api.features.reports.prospects_service import list_nominable_subjects
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.records import SubjectRow
-from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordsNotJoinable, RecordStays
+from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordNotMovable, RecordsNotJoinable
 from suyton.domain.features.history_import import plan
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
@@ -55,7 +55,7 @@ def match(office, unit_id, birth=""):
 def test_a_second_move_continues_the_newest_record(office):
     office.propose("a")
     at_b = office.move("a", B)
-    with pytest.raises(RecordStays):
+    with pytest.raises(RecordNotMovable):
         office.move("a", B)
     at_c = office.move("a", C)
     office.import_facts(Honour(MERIT, 2019, decision_number="7"), unit_id=B)
