@@ -72,7 +72,7 @@ async def check_preview_unchanged(form: Form, review: SpreadsheetReview) -> None
 def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMapping:
     prefix = f"table.{table_number}."
 
-    def read_number_if_not_guessed(name: str) -> int | None:
+    def read_number_changed_by_user(name: str) -> int | None:
         given = form.get_text(prefix + name)
         return None if given == form.get_text(f"{prefix}{name}.guess") else parse_count_or_none(given)
 
@@ -83,8 +83,8 @@ def _read_sheet_layout_corrections(form: Form, table_number: int) -> TableMappin
     return TableMapping(
         table=table_number,
         is_read=None if is_read == bool(form.get_text(f"{prefix}is_read.guess")) else is_read,
-        header_row=read_number_if_not_guessed("header_row"),
-        last_row=read_number_if_not_guessed("last_row"),
+        header_row=read_number_changed_by_user("header_row"),
+        last_row=read_number_changed_by_user("last_row"),
         columns={letter: name for letter, name in columns.items() if name},
         rows={row: row in ticked for row in sorted(ticked ^ guessed)},
     )

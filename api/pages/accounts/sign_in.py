@@ -73,7 +73,7 @@ def install_sign_in_redirects(app: FastAPI) -> None:
         return RedirectResponse(f"/sign-in?next={quote(needed.return_url)}", 303)
 
     @app.exception_handler(PasskeyNeeded)
-    async def prove(request: Request, needed: PasskeyNeeded) -> Response:
+    async def redirect_to_passkey_check(request: Request, needed: PasskeyNeeded) -> Response:
         return RedirectResponse(f"/prove?next={quote(needed.return_url)}", 303)
 
 

@@ -19,11 +19,11 @@ _PAPER_ADAPTER = TypeAdapter(PublishedBallotPaper)
 
 def compute_padded_size(ballot: Ballot) -> int:
     """Return the padded size of the longest possible ballot paper; it uses public data, so reveals no vote."""
-    longest = _find_longest_in_json(Choice)
+    longest = _find_text_with_longest_encoding(Choice)
     paper = PublishedBallotPaper(
         {candidate.nomination_id: Choice(longest) for candidate in ballot.slate},
-        "" if ballot.secret else _find_longest_in_json(voter.id for voter in ballot.roll),
-        "" if ballot.secret else _find_longest_in_json(voter.name for voter in ballot.roll),
+        "" if ballot.secret else _find_text_with_longest_encoding(voter.id for voter in ballot.roll),
+        "" if ballot.secret else _find_text_with_longest_encoding(voter.name for voter in ballot.roll),
     )
     return len(_serialize_ballot_paper(paper)) + len(_PADDING_MARK)
 
@@ -52,5 +52,5 @@ def _serialize_ballot_paper(paper: PublishedBallotPaper) -> bytes:
     return to_canonical_json(_PAPER_ADAPTER.dump_python(paper, mode="json")).encode()
 
 
-def _find_longest_in_json(texts: Iterable[str]) -> str:
+def _find_text_with_longest_encoding(texts: Iterable[str]) -> str:
     return max(texts, key=lambda word: len(to_canonical_json(word).encode()), default="")

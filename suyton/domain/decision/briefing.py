@@ -29,7 +29,7 @@ BRIEFING_TAGS = frozenset({*_RECEIPT_TAGS, *ANSWER_TAGS, *_OBJECTION_TAGS, *LEFT
 """The audit entries that `list_unusual_facts` reads."""
 
 
-class UnusualKind(StrEnum):
+class IrregularityKind(StrEnum):
     """The kinds of irregularity in a recipient's case, in the order in which a signer should read them."""
 
     CONDITIONS_UNMET = "conditions_unmet"
@@ -60,12 +60,12 @@ class UnusualKind(StrEnum):
     COUNCIL_VOTE_ON_PAPER = "council_vote_on_paper"
 
 
-_RANKS = {kind: rank for rank, kind in enumerate(UnusualKind)}
+_RANKS = {kind: rank for rank, kind in enumerate(IrregularityKind)}
 
 
 @dataclass(frozen=True)
 class UnusualFact:
-    kind: UnusualKind
+    kind: IrregularityKind
     by: str = ""
     """The agency or official concerned."""
     text: str = ""
@@ -111,10 +111,10 @@ class Briefing:
         return sorted(self.recipients, key=lambda one: _RANKS[one.unusual[0].kind] if one.unusual else len(_RANKS))
 
     @property
-    def unusual_counts(self) -> dict[UnusualKind, int]:
+    def unusual_counts(self) -> dict[IrregularityKind, int]:
         """The number of recipients with each kind of unusual fact; kinds that do not occur are left out."""
         kinds = [{fact.kind for fact in one.unusual} for one in self.recipients]
-        return {kind: count for kind in UnusualKind if (count := sum(kind in own for own in kinds))}
+        return {kind: count for kind in IrregularityKind if (count := sum(kind in own for own in kinds))}
 
     @property
     def has_findings(self) -> bool:
@@ -147,27 +147,29 @@ def list_unusual_facts(
     """List a case's irregularities, most serious first. ``entries`` are its audit entries in log order."""
     found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
     found += [
-        UnusualFact(UnusualKind.DIFFERING_OPINION, one.name, one.text)
+        UnusualFact(IrregularityKind.DIFFERING_OPINION, one.name, one.text)
         for one in differing
         if one.nomination_id in {"", case.id}
     ]
     found += list_finding_facts(unmet)
-    found += [UnusualFact(UnusualKind.VIOLATION, violation=one) for one in violations]
+    found += [UnusualFact(IrregularityKind.VIOLATION, violation=one) for one in violations]
     if is_prize_reduced:
-        found.append(UnusualFact(UnusualKind.PRIZE_REDUCED))
+        found.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
     if unclear := summary.unclear:
-        found.append(UnusualFact(UnusualKind.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
+        found.append(UnusualFact(IrregularityKind.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
     if (passed := find_valid_appraisal_entry(case, entries)) and passed.facts.get("own_unit"):
-        found.append(UnusualFact(UnusualKind.OWN_UNIT, passed.account_name))
+        found.append(UnusualFact(IrregularityKind.OWN_UNIT, passed.account_name))
     if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
-        found.append(UnusualFact(UnusualKind.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
+        found.append(UnusualFact(IrregularityKind.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
     if case.lateness and case.lateness.waived_by:
-        found.append(UnusualFact(UnusualKind.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
+        found.append(UnusualFact(IrregularityKind.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
     if is_over_allowance:
         reason = case.allowance_reason
-        found.append(UnusualFact(UnusualKind.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
+        found.append(UnusualFact(IrregularityKind.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
     found += [
-        UnusualFact(UnusualKind.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else UnusualKind.COUNCIL_VOTE_ON_PAPER)
+        UnusualFact(
+            IrregularityKind.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else IrregularityKind.COUNCIL_VOTE_ON_PAPER
+        )
         for one in summary.votes
         if one.is_from_paper
     ]
@@ -177,18 +179,18 @@ def list_unusual_facts(
 def list_finding_facts(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
     """Group findings into those on the nominee's own records and those on a namesake's."""
     if own := tuple(one for one in findings if one.rule_id != NAMESAKE):
-        yield UnusualFact(UnusualKind.CONDITIONS_UNMET, findings=own)
+        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=own)
     if of_namesakes := tuple(one for one in findings if one.rule_id == NAMESAKE):
-        yield UnusualFact(UnusualKind.NAMESAKE, findings=of_namesakes)
+        yield UnusualFact(IrregularityKind.NAMESAKE, findings=of_namesakes)
 
 
 def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
     for one in case.consultations:
         if one.answer is AgencyAnswer.NEGATIVE:
-            kind = UnusualKind.NEGATIVE_AFTER_COUNCIL if one.is_required else UnusualKind.NEGATIVE_OPINION
+            kind = IrregularityKind.NEGATIVE_AFTER_COUNCIL if one.is_required else IrregularityKind.NEGATIVE_OPINION
             yield UnusualFact(kind, one.agency_name, one.remark)
         elif one.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
-            yield UnusualFact(UnusualKind.OPINION_MISSING, one.agency_name, answer=one.remark)
+            yield UnusualFact(IrregularityKind.OPINION_MISSING, one.agency_name, answer=one.remark)
 
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
@@ -198,13 +200,13 @@ def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Itera
     for entry in entries:
         is_negative = entry.tag in ANSWER_TAGS and entry.facts.get("answer") == AgencyAnswer.NEGATIVE
         if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in kept:
-            yield UnusualFact(UnusualKind.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
+            yield UnusualFact(IrregularityKind.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
 
 
 def _list_dispute_facts(case: Nomination) -> Iterator[UnusualFact]:
     for objection in case.publication.objections if case.publication else ():
-        yield UnusualFact(UnusualKind.OBJECTION, text=objection.text, answer=objection.answer)
+        yield UnusualFact(IrregularityKind.OBJECTION, text=objection.text, answer=objection.answer)
     for complaint in case.complaints:
-        yield UnusualFact(UnusualKind.COMPLAINT, text=complaint.text, answer=complaint.answer)
+        yield UnusualFact(IrregularityKind.COMPLAINT, text=complaint.text, answer=complaint.answer)
     for hold in case.holds:
-        yield UnusualFact(UnusualKind.HOLD, text=hold.reason, answer=hold.closing_reason)
+        yield UnusualFact(IrregularityKind.HOLD, text=hold.reason, answer=hold.closing_reason)

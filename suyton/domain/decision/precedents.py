@@ -5,7 +5,7 @@ from datetime import date
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, Entry
 from suyton.domain.ballot.ballot import Voter
-from suyton.domain.decision.briefing import LEFT_DRAFT_TAGS, UnusualFact, UnusualKind
+from suyton.domain.decision.briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
 from suyton.domain.decision.procedure import RECIPIENT_STRUCK, SENT_BACK
 from suyton.domain.names import may_be_same_name, strip_namesake_suffix
 from suyton.domain.nomination.nomination import Nomination
@@ -15,7 +15,7 @@ from suyton.domain.sitting.procedure import TIE_BROKEN as COUNCIL_TIE_BROKEN
 from suyton.domain.sitting.state import Opinion, Sitting
 from suyton.domain.units.organisation import UnitHistories
 
-_SIGNER_KINDS = {RECIPIENT_STRUCK: UnusualKind.STRUCK_BEFORE, SENT_BACK: UnusualKind.SENT_BACK_BEFORE}
+_SIGNER_KINDS = {RECIPIENT_STRUCK: IrregularityKind.STRUCK_BEFORE, SENT_BACK: IrregularityKind.SENT_BACK_BEFORE}
 PRECEDENT_TAGS = frozenset({*_SIGNER_KINDS, SCORES_CORRECTED, TIE_BROKEN, COUNCIL_TIE_BROKEN})
 """The entries that are read from the chains of `list_source_chains`."""
 
@@ -36,9 +36,9 @@ def list_earlier_acts(
         if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in reasons:
             yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
         elif entry.tag == SCORES_CORRECTED and not case.subject_id:
-            yield UnusualFact(UnusualKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
+            yield UnusualFact(IrregularityKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
         elif case.name_on_paper in entry.facts.get("chosen", "").split("; "):
-            yield UnusualFact(UnusualKind.CASTING_VOTE, entry.account_name, entry.reason)
+            yield UnusualFact(IrregularityKind.CASTING_VOTE, entry.account_name, entry.reason)
 
 
 def list_nominee_facts(
@@ -46,12 +46,12 @@ def list_nominee_facts(
 ) -> Iterator[UnusualFact]:
     """Yield warnings that the nominated unit has ended, or that the nominee has the signer's or a voter's name."""
     if ended_on := units.map_endings([case.honoured_id], today).get(case.honoured_id):
-        yield UnusualFact(UnusualKind.NOMINEE_ENDED, f"{ended_on:%d/%m/%Y}")
+        yield UnusualFact(IrregularityKind.NOMINEE_ENDED, f"{ended_on:%d/%m/%Y}")
     if _has_name(case, signer_name):
-        yield UnusualFact(UnusualKind.NAMED_LIKE_SIGNER)
+        yield UnusualFact(IrregularityKind.NAMED_LIKE_SIGNER)
     voters: Sequence[Voter | Opinion] = (*sitting.roll, *sitting.first_opinions, *sitting.opinions) if sitting else ()
     if any(_has_name(case, one.name) for one in voters):
-        yield UnusualFact(UnusualKind.NAMED_LIKE_VOTER)
+        yield UnusualFact(IrregularityKind.NAMED_LIKE_VOTER)
 
 
 def _has_name(case: Nomination, name: str) -> bool:

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow,
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperCount
-from suyton.domain.decision.briefing import UnusualKind, list_unusual_facts
+from suyton.domain.decision.briefing import IrregularityKind, list_unusual_facts
 from suyton.domain.namesakes import tell_namesakes_apart
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Lateness, Objection, Publication
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
@@ -93,12 +93,12 @@ def test_unusual_facts_are_listed_gravest_first(populated):
     )
     unproven = replace(summary, unclear=PassWithUnprovenConditions((), "Sơn", "Đã xem bản giấy"))
     assert [one.kind for one in list_unusual_facts(case, entries, unproven, is_over_allowance=True)] == [
-        UnusualKind.NEGATIVE_AFTER_COUNCIL,
-        UnusualKind.OBJECTION,
-        UnusualKind.OVER_ALLOWANCE,
-        UnusualKind.LATENESS_WAIVED,
-        UnusualKind.RECEIPT_CHANGED,
-        UnusualKind.CHECK_OVERRIDDEN,
+        IrregularityKind.NEGATIVE_AFTER_COUNCIL,
+        IrregularityKind.OBJECTION,
+        IrregularityKind.OVER_ALLOWANCE,
+        IrregularityKind.LATENESS_WAIVED,
+        IrregularityKind.RECEIPT_CHANGED,
+        IrregularityKind.CHECK_OVERRIDDEN,
     ]
 
 

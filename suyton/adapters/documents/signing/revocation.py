@@ -110,7 +110,7 @@ class _CertificateCheck:
 
     def explain_unusable_crls(self, at: datetime) -> str:
         named = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
-        bases = [one for one in named if self._is_own(one)]
+        bases = [one for one in named if self._is_signed_by_issuer(one)]
         if not bases:
             return "list_invalid" if named else "list_missing"
         current = [one for one in bases if one.is_current(at)]
@@ -118,7 +118,7 @@ class _CertificateCheck:
             return "list_expired"
         return "delta_missing" if any(self._lacks_delta(one, at) for one in current) else "list_invalid"
 
-    def _is_own(self, listed: RevocationList) -> bool:
+    def _is_signed_by_issuer(self, listed: RevocationList) -> bool:
         """Return whether the certificate's issuer signed this CRL. pyHanko accepts any key with the issuer's name."""
         return find_crl_signer(listed, [self.issuer]) is not None
 
@@ -128,7 +128,7 @@ class _CertificateCheck:
             if seen.signer == signer and (entry := seen.entries.get(serial)):
                 yield _Revocation(seen.issued_at, *_read_entry(entry))
         for listed in self.lists:
-            if (entry := listed.find_entry(self.certificate)) and self._is_own(listed):
+            if (entry := listed.find_entry(self.certificate)) and self._is_signed_by_issuer(listed):
                 yield _Revocation(listed.this_update, *_read_entry(entry))
         for _, response in self.trusted.list_ocsp_answers(self.certificate):
             answer = read_ocsp_answer(response)
@@ -143,12 +143,12 @@ class _CertificateCheck:
         # Judge as of the hold, so that it stays lifted after the later list has expired.
         at = max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1)
         later = (one for one in self._merge_base_and_delta_crls(at) if one.issued_at > hold.issued_at)
-        return await self._is_cleared_by_crls([one for one in later if self._is_own(one.base)], at)
+        return await self._is_cleared_by_crls([one for one in later if self._is_signed_by_issuer(one.base)], at)
 
     def _merge_base_and_delta_crls(self, at: datetime) -> Iterator[_MergedCrl]:
         """Yield each usable base CRL merged with its latest delta CRL (RFC 5280, 5.2.4)."""
         for base in self.lists:
-            is_of_namesake = base.issuer == self.certificate.issuer and not self._is_own(base)
+            is_of_namesake = base.issuer == self.certificate.issuer and not self._is_signed_by_issuer(base)
             if base.is_delta or is_of_namesake or self._lacks_delta(base, at):
                 continue
             deltas = (one for one in self._list_deltas(base) if one.can_update(base))
