@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Granting, YearWithScores
 from tests.adapters.persistence import samples
 from tests.api.admin.mergers import CAO_BANG
-from tests.api.caught import caught
+from tests.api.intercepted_openings import intercept_openings
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
 
@@ -54,7 +54,7 @@ def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
 
 async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(provinces, tmp_path):
     cases = [appraised(provinces, "so-y-te", "bac-kan").id, appraised(provinces, "cb-y-te", "cao-bang").id]
-    temporal, openings = caught(provinces)
+    temporal, openings = intercept_openings(provinces)
     granting = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
     drafter = samples.build_actor("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
     provinces.accounts.save_account(Account(drafter.account_id, "cb-soan-thao", "Soạn Thảo"), None)
@@ -72,7 +72,7 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(pro
 async def test_units_and_blocs_go_on_under_the_successor_province(provinces, tmp_path):
     merge(provinces, tmp_path)
     assert provinces.case_queries.get_province_of_unit("so-y-te").id == "cao-bang"
-    temporal, openings = caught(provinces)
+    temporal, openings = intercept_openings(provinces)
     leader = provinces.accounts.get_actor("truong-khoi")
     await openings.open_case(leader, "k1", YearWithScores("vhxh", 2023, samples.add_to_now(days=9999)))
     assert (temporal.case.round.province_id, temporal.case.round.standing_body_id) == ("cao-bang", "cb-noi-vu")

@@ -11,7 +11,7 @@ from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
 from tests.api.admin.mergers import MERGER, TODAY, YESTERDAY
 from tests.api.callers import MERIT, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
-from tests.api.caught import caught
+from tests.api.intercepted_openings import intercept_openings
 from tests.factories.databases import set_up_province
 
 NAME = {
@@ -170,7 +170,7 @@ async def test_a_round_opens_over_the_members_that_still_are_under_their_names_o
     sqlite_database.units.merge_or_dissolve("so-cong-thuong", ending, office, "end", now)
     ahead = UnitEnding(TODAY + timedelta(days=9), "10/QĐ-UBND")
     sqlite_database.units.merge_or_dissolve("so-xay-dung", ahead, office, "end", now)
-    temporal, openings = caught(sqlite_database)
+    temporal, openings = intercept_openings(sqlite_database)
     leader = sqlite_database.accounts.get_actor("so-tai-chinh")
     await openings.open_case(leader, "k1", YearWithScores("kinh-te", 2024, now + timedelta(days=9)))
     assert [line.unit_name for line in temporal.case.round.scores] == [

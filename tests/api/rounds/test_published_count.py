@@ -10,23 +10,23 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.ballot.published import PublishedCount
 from tests.api.callers import read_problem, sign_in_client
-from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
+from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-async def hall(database: Database, tmp_path: Path) -> Hall:
-    return await open_hall(database, tmp_path)
+async def hall(database: Database, tmp_path: Path) -> OpenBallotApp:
+    return await start_open_ballot(database, tmp_path)
 
 
 @pytest.fixture
-def client(hall: Hall) -> httpx.AsyncClient:
+def client(hall: OpenBallotApp) -> httpx.AsyncClient:
     return visit(hall.app)
 
 
-async def counted(hall: Hall, client: httpx.AsyncClient) -> None:
+async def counted(hall: OpenBallotApp, client: httpx.AsyncClient) -> None:
     """Have three voters vote in three different ways, then count the box."""
     for voter, choice in zip(hall.voters, Choice, strict=False):
         paper = {one.nomination_id: choice for one in hall.ballot.slate}

@@ -25,28 +25,28 @@ from tests.api.callers import (
     sign_in_client,
 )
 from tests.fixtures.browser import served
-from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
+from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
 VOTER = "so-y-te"
 
 
 @pytest.fixture
-async def hall(database: Database, tmp_path: Path) -> Hall:
-    return await open_hall(database, tmp_path)
+async def hall(database: Database, tmp_path: Path) -> OpenBallotApp:
+    return await start_open_ballot(database, tmp_path)
 
 
 @pytest.fixture
-async def client(hall: Hall) -> AsyncIterator[httpx.AsyncClient]:
+async def client(hall: OpenBallotApp) -> AsyncIterator[httpx.AsyncClient]:
     async with visit(hall.app) as there:
         yield there
 
 
-def paper(hall: Hall, choice: Choice = Choice.YES) -> Json:
+def paper(hall: OpenBallotApp, choice: Choice = Choice.YES) -> Json:
     return {"choices": {one.nomination_id: choice for one in hall.ballot.slate}}
 
 
-async def own(voter: ApiClient, hall: Hall) -> list[Json]:
+async def own(voter: ApiClient, hall: OpenBallotApp) -> list[Json]:
     """The voter's receipts as they can fetch them at any time."""
     return await voter.read_list("/receipts", ballot_id=hall.ballot.id)
 

@@ -9,8 +9,8 @@ from playwright.async_api import Browser, Page
 from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import served, window
 from tests.pages.signing_in import enter
-from tests.support.hall import Hall, open_hall
 from tests.support.not_run import needs_chromium
+from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
@@ -18,12 +18,12 @@ VOTER = "so-y-te"
 
 
 @pytest.fixture
-async def hall(sqlite_database: Database, tmp_path: Path) -> Hall:
-    return await open_hall(sqlite_database, tmp_path)
+async def hall(sqlite_database: Database, tmp_path: Path) -> OpenBallotApp:
+    return await start_open_ballot(sqlite_database, tmp_path)
 
 
 @pytest.fixture
-async def tab(hall: Hall, browser: Browser) -> AsyncIterator[Page]:
+async def tab(hall: OpenBallotApp, browser: Browser) -> AsyncIterator[Page]:
     """A tab in which the voter has signed in and opened their paper."""
     async with served(hall.app) as site, window(browser, site) as page:
         await enter(page, VOTER)

@@ -5,15 +5,15 @@ from playwright.async_api import expect
 
 from tests.fixtures.browser import served, window
 from tests.pages.signing_in import enter
-from tests.support.hall import open_hall
 from tests.support.not_run import needs_chromium
+from tests.support.open_ballot import start_open_ballot
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 
 @pytest.fixture
 async def hall(sqlite_database, tmp_path):
-    return await open_hall(sqlite_database, tmp_path)
+    return await start_open_ballot(sqlite_database, tmp_path)
 
 
 @pytest.fixture

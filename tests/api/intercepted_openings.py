@@ -17,7 +17,7 @@ from tests.fixtures.province import load_rule_packs
 from workflows.messages import AnyCase
 
 
-class Caught:
+class InterceptedOpenings:
     """A fake Temporal that records the case that would be opened."""
 
     def __init__(self) -> None:
@@ -39,9 +39,9 @@ class Caught:
         return Receipt(sending.chain, 1, sending.key, "", datetime.now(UTC), "", "")
 
 
-def caught(database: Database) -> tuple[Caught, CaseOpener]:
+def intercept_openings(database: Database) -> tuple[InterceptedOpenings, CaseOpener]:
     """Return the service that opens cases in this database, and the fake that catches them."""
-    temporal = Caught()
+    temporal = InterceptedOpenings()
     files = FileAccess(HeldFiles(), database)
     packs = load_rule_packs()
     return temporal, CaseOpener(

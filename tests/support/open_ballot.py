@@ -21,7 +21,7 @@ CANDIDATES = ("ban-dan-toc", "so-y-te", "so-van-hoa")
 
 
 @dataclass(frozen=True)
-class Hall:
+class OpenBallotApp:
     """The bloc of ten units at its ballot over three candidates."""
 
     app: FastAPI
@@ -57,10 +57,10 @@ class Hall:
         return cast
 
 
-async def open_hall(database: Database, folder: Path) -> Hall:
+async def start_open_ballot(database: Database, folder: Path) -> OpenBallotApp:
     """The bloc of 2023 on an empty, migrated database, its box just opened."""
     set_up_province(database)
     there = Registrar(database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
     app = await build_app(database, folder)
-    return Hall(app, database, database.case_queries.get_ballot_view(round_.ballot_id).ballot)
+    return OpenBallotApp(app, database, database.case_queries.get_ballot_view(round_.ballot_id).ballot)
