@@ -315,7 +315,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
         # These rounds' pages open with the ballot, so the report's task has to ask for its form.
         addresses={
-            (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#act"
+            (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#report_round"
             for one, step in led
             if step and step.act == FRESH_BALLOT_ACT
         },

@@ -211,7 +211,7 @@ async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplement
         assert (form_url in page.links, "sau khiếu nại" in page.words.lower()) == (False, False)
     page = await open_page(client, f"{form_url}?unit_id={LEADER}&award_id={FLAG}")
     assert (late in page.links, "propose" in page.acts) == (True, False)
-    assert f"{bloc.path}?report=1#act" in (await open_page(client, "/tasks")).links
+    assert f"{bloc.path}?report=1#report_round" in (await open_page(client, "/tasks")).links
     page = await open_page(client, f"{bloc.path}?report=1")
     assert ("report_round" in page.acts, "open_ballot" in page.acts) == (True, False)
 
