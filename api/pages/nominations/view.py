@@ -310,7 +310,7 @@ class NominationView:
 
     @property
     def is_remark_up_to_ticks(self) -> bool:
-        """Whether a pass needs a remark only if the appraisal form leaves a condition unproven."""
+        """Return whether the appraiser's ticks can prove every open condition, so that a pass may need no remark."""
         is_open = self.eligibility is not None and self.eligibility.answer is Answer.CANNOT_TELL
         may_pass = is_open and self.has_unproven_conditions and self.rulebook.unproven is Unproven.NOTE
         return may_pass and bool(self.facts_to_settle or self.facts_to_confirm)
