@@ -3,15 +3,15 @@
 import json
 import lzma
 import re
-from pathlib import Path
 
 import pytest
 
 from api.web.openapi import accept_uploaded_references
 from suyton.domain.errors import CaseChanged
 from suyton.domain.procedure import Act
+from tests.compatibility.released_code import SNAPSHOTS
 
-RELEASED = json.loads(lzma.decompress((Path(__file__).parents[1] / "compatibility/openapi-3.json.xz").read_bytes()))
+RELEASED = json.loads(lzma.decompress((SNAPSHOTS / "1.1.0/openapi.json.xz").read_bytes()))
 accept_uploaded_references(RELEASED["components"]["schemas"])  # the same fields under a second name
 HASHES = {
     "/blocs": "bbe849b4d5cc4b4e",

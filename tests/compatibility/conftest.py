@@ -5,10 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.compatibility.released_code import SNAPSHOTS
+
 
 @pytest.fixture
-def home(archive_name: str, tmp_path: Path) -> Path:
-    with tarfile.open(Path(__file__).with_name(f"{archive_name}.tar.xz")) as archive:
+def home(version: str, tmp_path: Path) -> Path:
+    with tarfile.open(SNAPSHOTS / version / "var.tar.xz") as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the oldest 3.11
         archive.extractall(tmp_path / "var")
     return tmp_path / "var"

@@ -10,12 +10,22 @@ import pytest
 
 from tests.architecture.source import ROOT
 
-RELEASES = ("7c61bc3c", "f2746246", "a04f0b00", "c43c46d5", "bf03d0b9", "1bdef968")
-FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE, FIFTH_RELEASE, SIXTH_RELEASE = RELEASES
+RELEASES = {
+    "1.0.0-first": "7c61bc3c",
+    "1.0.0": "f2746246",
+    "1.1.0": "a04f0b00",
+    "1.2.0": "c43c46d5",
+    "1.3.0": "bf03d0b9",
+    "1.4.0": "1bdef968",
+}
+"""The commit of each version, oldest first. The first two both call themselves 1.0.0."""
+SNAPSHOTS = Path(__file__).with_name("releases")
+"""A folder for each version, with the files that its own code recorded."""
 PATHS = ("activities", "api", "suyton", "workflows", "worker.py", "docs/recount.py", "docs/check-case-file.mjs")
 
 
-def check_out_release(commit: str, parent: Path) -> Path:
+def check_out_release(version: str, parent: Path) -> Path:
+    commit = RELEASES[version]
     command = ["git", "archive", commit, "pyproject.toml", *PATHS]
     archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
     if archive.returncode:

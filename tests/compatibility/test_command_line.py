@@ -1,7 +1,7 @@
 """Released command lines keep working.
 
-``commands-N.txt`` describes the Nth of ``RELEASES``. The second was recorded from its argparse parser, and the later
-ones with ``describe``.
+``releases/VERSION/commands.txt`` lists that version's commands. Those of 1.0.0 were recorded from its argparse parser,
+and the later ones with ``describe``.
 """
 
 import subprocess
@@ -12,9 +12,10 @@ import click
 import pytest
 
 from suyton.__main__ import cli, run
+from tests.compatibility.released_code import RELEASES, SNAPSHOTS
 from tests.support.command_line import parse
 
-RECORDED = "".join(file.read_text("utf-8") for file in Path(__file__).parent.glob("commands-*.txt"))
+RECORDED = "".join((SNAPSHOTS / one / "commands.txt").read_text("utf-8") for one in RELEASES if one != "1.0.0-first")
 RELEASED = set(RECORDED.replace("THIS_YEAR", "0").splitlines())  # 0 asks the service which year is under review
 
 

@@ -1,13 +1,12 @@
 """A client that was written against a released version of the API keeps working.
 
-``openapi-N.json.xz`` is the OpenAPI document of the Nth of ``RELEASES``, without examples and descriptions. Never
+``releases/VERSION/openapi.json.xz`` is that version's OpenAPI document, without examples and descriptions. Never
 regenerate these files.
 """
 
 import json
 import lzma
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import httpx
@@ -17,13 +16,13 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.version import VERSION
 from tests.api.callers import API
-from tests.compatibility.released_code import RELEASES
+from tests.compatibility.released_code import RELEASES, SNAPSHOTS
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
 
 pytestmark = pytest.mark.slow
 
 Json = dict[str, Any]
-RELEASED = [Path(__file__).with_name(f"openapi-{number}.json.xz") for number, _ in enumerate(RELEASES, 1)]
+RELEASED = [SNAPSHOTS / version / "openapi.json.xz" for version in RELEASES]
 
 
 async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
@@ -35,7 +34,7 @@ async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
     assert today["info"]["version"] == VERSION
     for file in RELEASED:
         earlier = json.loads(lzma.decompress(file.read_bytes()))
-        assert list(Comparison(earlier, today).breaks()) == [], file.name
+        assert list(Comparison(earlier, today).breaks()) == [], file.parent.name
 
 
 class Comparison:

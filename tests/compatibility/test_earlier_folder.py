@@ -1,16 +1,16 @@
 """A data folder that a release left in the middle of its work opens, and its cases finish.
 
-Each archive is the embedded service's folder. Never regenerate them.
+``releases/VERSION/var.tar.xz`` is the embedded service's folder. Never regenerate these files.
 
-- ``var-1.tar.xz`` of 7c61bc3c was stopped while a council's sitting was convened.
-- ``var-2.tar.xz`` of f2746246 has nominations at every stage.
-- ``var-3.tar.xz`` of a04f0b00 also has imported awards and linked records.
-- ``var-4.tar.xz`` of c43c46d5 has nominations at every stage, and two special cases. Three units stand for two places
+- 1.0.0-first was stopped while a council's sitting was convened.
+- 1.0.0 has nominations at every stage.
+- 1.1.0 also has imported awards and linked records.
+- 1.2.0 has nominations at every stage, and two special cases. Three units stand for two places
   in a ballot that is open until 2199, without a vote yet. The one with the best score was taken off the ballot because
   it was on hold, and the hold is cleared. And the service was stopped while a draft decision was signalling its 80
   nominations.
-- ``var-5.tar.xz`` of bf03d0b9 has nominations at every stage.
-- ``var-6.tar.xz`` of 1bdef968 has nominations at every stage but the opinions after the council. Three went back and
+- 1.3.0 has nominations at every stage.
+- 1.4.0 has nominations at every stage but the opinions after the council. Three went back and
   lost their deadline, and two of them had further acts. Two refused cases have an open complaint and an open
   consultation. One round's scores were corrected during its ballot, which is still open, and another's after the count.
 
@@ -45,30 +45,30 @@ from tests.support.servers.processes import START_SECONDS, answers, processes, s
 
 FIRST_REVISION = "0027"
 DEMOS = {
-    "var-1": ("bac-kan", 2024),
-    "var-2": ("son-ha", 2026),
-    "var-3": ("son-ha", 2026),
-    "var-4": ("son-ha", 2026),
-    "var-5": ("son-ha", 2026),
-    "var-6": ("son-ha", 2026),
+    "1.0.0-first": ("bac-kan", 2024),
+    "1.0.0": ("son-ha", 2026),
+    "1.1.0": ("son-ha", 2026),
+    "1.2.0": ("son-ha", 2026),
+    "1.3.0": ("son-ha", 2026),
+    "1.4.0": ("son-ha", 2026),
 }
-"""By archive: the province, and the year of its open nominations."""
+"""By version: the province, and the year of its open nominations."""
 CASES_IN_COUNCIL = {
-    "var-1": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
-    "var-2": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
-    "var-3": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
-    "var-4": ("so-nong-nghiep", "2026.so-nong-nghiep.national_emulation_fighter.so-nong-nghiep-ba-ho-ngoc-giang"),
-    "var-5": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
-    "var-6": ("so-cong-thuong", "2026.kinh-te.so-cong-thuong.provincial_certificate_of_merit"),
+    "1.0.0-first": ("thanh-tra", "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"),
+    "1.0.0": ("so-khoa-hoc", "2026.so-khoa-hoc.state_order.so-khoa-hoc-ba-nguyen-thu-oanh"),
+    "1.1.0": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
+    "1.2.0": ("so-nong-nghiep", "2026.so-nong-nghiep.national_emulation_fighter.so-nong-nghiep-ba-ho-ngoc-giang"),
+    "1.3.0": ("so-giao-duc", "2026.so-giao-duc.government_emulation_flag"),
+    "1.4.0": ("so-cong-thuong", "2026.kinh-te.so-cong-thuong.provincial_certificate_of_merit"),
 }
-"""By archive: a unit's login, and its nomination."""
-LINKED_RECORDS = {"var-3": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
-"""By archive: a moved and a joined record, each with the number of facts that the release showed."""
-RESTARTED_RUNS = {"var-3": set(), "var-4": {"round:2026.kinh-te"}, "var-5": set(), "var-6": set()}
-"""By archive: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
+"""By version: a unit's login, and its nomination."""
+LINKED_RECORDS = {"1.1.0": {"aeb9e9d05aad": 20, "so-khoa-hoc-ba-nguyen-thu-oanh": 21}}
+"""By version: a moved and a joined record, each with the number of facts that the release showed."""
+RESTARTED_RUNS = {"1.1.0": set(), "1.2.0": {"round:2026.kinh-te"}, "1.3.0": set(), "1.4.0": set()}
+"""By version: the only open workflows that get a new run. Version 1.2.0 had restarted that round from the database."""
 UNITS_THAT_LOST_DEADLINES = {"bao-chi", "phuong-son-ha", "so-tai-chinh"}
-"""In ``var-6``, each has one nomination that went back."""
-KILLED_WHILE_UPGRADING = "var-2"
+"""In the folder of 1.4.0, each has one nomination that went back."""
+KILLED_WHILE_UPGRADING = "1.0.0"
 INTERRUPTED_DRAFT = "d-63fbc4a195"
 ROUND_WITH_QUOTA = "2026.noi-chinh"
 FIRST_BALLOT_CLOSES_AT = datetime(2199, 12, 31, 10, tzinfo=UTC)
@@ -77,8 +77,8 @@ TAKEN_OFF_BALLOT = "2026.noi-chinh.van-phong.provincial_certificate_of_merit"
 pytestmark = [pytest.mark.slow, pytest.mark.longest, pytest.mark.timeout(600)]
 
 
-def withdraw_from_council(url: str, archive_name: str) -> None:
-    login, case = CASES_IN_COUNCIL[archive_name]
+def withdraw_from_council(url: str, version: str) -> None:
+    login, case = CASES_IN_COUNCIL[version]
     with Suyton.by_password(url, login, PASSWORD) as unit:
         assert unit.nominations.get(case)["stage"] == "in_council"
         unit.nominations.withdraw(case, reason="Đề nghị lại năm sau")
@@ -162,30 +162,30 @@ def assert_deadlines_run_again(staff, upgraded_at):
     assert read_workflow(contested)["is_running"]
 
 
-@pytest.mark.parametrize("archive_name", mark_all_but_latest(DEMOS))
-def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
+@pytest.mark.parametrize("version", mark_all_but_latest(DEMOS))
+def test_what_a_release_began_is_finished(version, home, tmp_path):
     port, open_runs, upgraded_at = find_free_port(), read_open_run_ids(home), datetime.now(UTC)
-    assert f"nomination:{CASES_IN_COUNCIL[archive_name][1]}" in open_runs
+    assert f"nomination:{CASES_IN_COUNCIL[version][1]}" in open_runs
     with processes(tmp_path, {}) as started:
         command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
-        restarted = RESTARTED_RUNS.get(archive_name, open_runs)
+        restarted = RESTARTED_RUNS.get(version, open_runs)
         kept_runs = {case: run_id for case, run_id in open_runs.items() if case not in restarted}
-        if archive_name == KILLED_WHILE_UPGRADING:
+        if version == KILLED_WHILE_UPGRADING:
             kept_runs = kill_upgrade_halfway(started, command, home, open_runs)
         serving = started.start("serve", command)
         url = f"http://127.0.0.1:{port}"
         answers(f"{url}/health/ready", expected={"engine": "ok"})
-        with staff_of(url, *DEMOS[archive_name]) as staff:
-            if archive_name == "var-4":
+        with staff_of(url, *DEMOS[version]) as staff:
+            if version == "1.2.0":
                 wait_until_draft_has_all_its_nominations(staff)  # before any act
-            if archive_name == "var-6":
+            if version == "1.4.0":
                 assert_deadlines_run_again(staff, upgraded_at)
-            withdraw_from_council(url, archive_name)
-            for record_id, count in LINKED_RECORDS.get(archive_name, {}).items():
+            withdraw_from_council(url, version)
+            for record_id, count in LINKED_RECORDS.get(version, {}).items():
                 with Suyton.by_password(url, "so-noi-vu", PASSWORD) as office:
                     assert len(office.subjects.get(record_id)["facts"]) == count
             finish_every_nomination(staff)
-            if archive_name == "var-4":
+            if version == "1.2.0":
                 assert_candidate_taken_off_is_not_endorsed(staff)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
@@ -199,13 +199,13 @@ def test_what_a_release_began_is_finished(archive_name, home, tmp_path):
 
 @pytest.mark.exhaustive
 @needs_postgresql
-@pytest.mark.parametrize("archive_name", ["var-1"])  # test_rolling_upgrade.py covers the later releases
-def test_it_goes_on_in_postgresql_too(archive_name, home, postgres_server, monkeypatch):
+@pytest.mark.parametrize("version", ["1.0.0-first"])  # test_rolling_upgrade.py covers the later releases
+def test_it_goes_on_in_postgresql_too(version, home, postgres_server, monkeypatch):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:
         copy_to_postgres(home / "suyton.db", url)
         with running_machine(home, url) as machine:
-            withdraw_from_council(machine.base_url, archive_name)
+            withdraw_from_council(machine.base_url, version)
             status, output = machine.verify()
             assert status == 0, output
             machine.assert_invariants_hold()

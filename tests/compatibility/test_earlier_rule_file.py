@@ -10,7 +10,7 @@ from suyton.adapters.rules.rule_packs import BUILT_IN_RULES_DIR
 from suyton.process import find_free_port
 from tests.adapters.rules.own_awards import write_rules
 from tests.api.callers import KINDS, MERIT, format_days_ahead, read_problem, sign_in_client
-from tests.compatibility.released_code import SIXTH_RELEASE, build_release_environment, check_out_release
+from tests.compatibility.released_code import build_release_environment, check_out_release
 from tests.provinces.province import YEAR, Province, get_id
 from tests.support.machine import running_machine
 from tests.support.servers.processes import START_SECONDS, answers, processes, suyton
@@ -32,7 +32,7 @@ async def connect(url):
 @asynccontextmanager
 async def serve_release(folder, rules):
     """Run version 1.4.0 on a new data folder, with these rules in the place of its demonstration's."""
-    checkout, port = check_out_release(SIXTH_RELEASE, folder), find_free_port()
+    checkout, port = check_out_release("1.4.0", folder), find_free_port()
     (checkout / "suyton/adapters/rules/overlays/bac-kan.toml").write_text(rules, "utf-8")
     with processes(folder, build_release_environment(checkout)) as started:
         options = ("--var", str(folder / "var"), "--port", str(port), "--no-story")

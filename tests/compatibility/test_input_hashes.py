@@ -1,13 +1,12 @@
 """A request that is sent again across an upgrade has the input hash that the earlier version stored.
 
-``input-hashes-N.json`` has, for each request of the Nth of ``RELEASES``, the start of the hash that the release computed
-and the input. If a test fails for a new field, give that field ``metadata=HASHED_IF_SET``; never change the files.
+``releases/VERSION/input-hashes.json`` has each request's input, and the start of the hash that this version computed.
+If a test fails for a new field, give that field ``metadata=HASHED_IF_SET``; never change the files.
 """
 
 import json
 from dataclasses import replace
 from datetime import UTC, date, datetime
-from pathlib import Path
 
 import pytest
 from pydantic import TypeAdapter
@@ -21,10 +20,10 @@ from suyton.domain.movement.movement import JoinMovement
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.request import map_input_field_types
+from tests.compatibility.released_code import RELEASES, SNAPSHOTS
 from tests.factories.act_samples import ALL_REQUESTS
 
 ACTOR = Actor("a", "A")
-RELEASED = sorted(Path(__file__).parent.glob("input-hashes-*.json"))
 CLASSES = {f"{one.procedure.noun}.{one.__name__}": one for one in ALL_REQUESTS}
 
 
@@ -34,9 +33,9 @@ def hash_input(name, given):
     return CLASSES[name](ACTOR, **given | parsed).with_input_hash().asked
 
 
-@pytest.mark.parametrize("file", RELEASED, ids=lambda file: file.stem)
-def test_every_released_request_keeps_its_hash(file):
-    released = json.loads(file.read_text("utf-8"))
+@pytest.mark.parametrize("version", [one for one in RELEASES if one != "1.0.0-first"])
+def test_every_released_request_keeps_its_hash(version):
+    released = json.loads((SNAPSHOTS / version / "input-hashes.json").read_text("utf-8"))
     assert [name for name, (start, given) in released.items() if not hash_input(name, given).startswith(start)] == []
 
 

@@ -1,8 +1,8 @@
 """Programs that import the released Python interface keep working.
 
-``python-N.txt`` lists the names of release N by module, and ``parameters-N.txt`` the parameters of its functions, classes
-and methods. Releases 1 to 6 are 7c61bc3c, f2746246, a04f0b00, c43c46d5, bf03d0b9 and 1bdef968. ``python_interface.py``
-printed both kinds of file from each release's own code. Never change or remove a line.
+``releases/VERSION/python.txt`` lists that version's names by module, and ``parameters.txt`` the parameters of its
+functions, classes and methods. ``python_interface.py`` printed both from the release's own code.
+Never change or remove a line.
 """
 
 import re
@@ -12,7 +12,6 @@ from fnmatch import fnmatchcase
 from functools import cache
 from importlib import import_module
 from itertools import takewhile
-from pathlib import Path
 from pkgutil import resolve_name
 
 import pytest
@@ -24,23 +23,22 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.requests import Withdraw
 from tests.architecture.source import EVERYTHING, sources
 from tests.compatibility.python_interface import describe_parameters
+from tests.compatibility.released_code import RELEASES, SNAPSHOTS
 
-RELEASES = sorted(file.stem.removeprefix("python-") for file in Path(__file__).parent.glob("python-*.txt"))
 NOT_RESTORED = {
-    "[12] suyton.domain.*:Nomination: * has moved": "A later release fixed another order of the fields.",
-    "1 suyton.domain.decision.decision:*: * has moved": "Likewise.",
-    "1 suyton.domain.rules.rulebook:*: * has moved": "Likewise.",
-    "[123] *:AwardRule.build_bloc_ballot_rule: *": "The rule depends on the bloc, which 1.2.0 made the first parameter.",
-    "[12] *Register.tell: notice *": "1.1.0 made it `*notices`. One notice can still be passed by position.",
-    "[12] workflows.*Workflow.do is gone": "This hook performed any request. Now many updates have their own handler.",
-    "[12] workflows.*:CaseWorkflow*": "A subclass of this abstract base could not run: it lacks today's hooks.",
+    "1.0.0* suyton.domain.*:Nomination: * has moved": "A later release fixed another order of the fields.",
+    "1.0.0-first suyton.domain.decision.decision:*: * has moved": "Likewise.",
+    "1.0.0-first suyton.domain.rules.rulebook:*: * has moved": "Likewise.",
+    "1.[01].0* *:AwardRule.build_bloc_ballot_rule: *": "The rule depends on the bloc, which 1.2.0 made the first parameter.",
+    "1.0.0* *Register.tell: notice *": "1.1.0 made it `*notices`. One notice can still be passed by position.",
+    "1.0.0* workflows.*Workflow.do is gone": "This hook performed any request. Now many updates have their own handler.",
+    "1.0.0* workflows.*:CaseWorkflow*": "A subclass of this abstract base could not run: it lacks today's hooks.",
 }
-"""Why a released call no longer works, by a pattern of the release's number and the fault."""
+"""Why a released call no longer works, by a pattern of the release's version and the fault."""
 
 
-def read_lines(pattern):
-    files = Path(__file__).parent.glob(pattern)
-    return sorted({line for file in files for line in file.read_text("utf-8").splitlines()})
+def read_lines(version, name):
+    return sorted(set((SNAPSHOTS / version / name).read_text("utf-8").splitlines()))
 
 
 def find_broken_calls(released, today):
@@ -71,9 +69,9 @@ def find_faults(path, released=None):
 @cache
 def list_faults(release):
     faults = []
-    for module, *names in map(str.split, read_lines(f"python-{release}.txt")):
+    for module, *names in map(str.split, read_lines(release, "python.txt")):
         faults += [one for name in names for one in find_faults(module + name)]
-    for path, *released in map(str.split, read_lines(f"parameters-{release}.txt")):
+    for path, *released in map(str.split, read_lines(release, "parameters.txt")):
         faults += find_faults(path, released)
     return [f"{release} {one}" for one in dict.fromkeys(faults)]
 
@@ -130,7 +128,7 @@ def test_temporal_knows_each_released_activity_workflow_signal_and_query_by_its_
     definitions = {"activities": [activity._Definition.from_callable]}
     definitions["workflows"] = [workflow._SignalDefinition.from_fn, workflow._QueryDefinition.from_fn]
     names = {}
-    for path in (line.split()[0] for line in read_lines("parameters-4.txt")):
+    for path in (line.split()[0] for line in read_lines("1.2.0", "parameters.txt")):
         for find in definitions.get(path.partition(".")[0], ()):
             if "." in path.partition(":")[2] and (found := find(resolve_name(path))):
                 names[path] = found.name

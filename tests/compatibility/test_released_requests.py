@@ -27,9 +27,9 @@ async def assert_succeeds(release, *arguments):
     assert ended.returncode == 0, ended.stdout + ended.stderr
 
 
-@pytest.mark.parametrize("commit", mark_all_but_latest(RELEASES))
-async def test_a_release_plays_its_story_and_verifies_the_counts(commit, tmp_path):
-    release = check_out_release(commit, tmp_path)
+@pytest.mark.parametrize("version", mark_all_but_latest(RELEASES))
+async def test_a_release_plays_its_story_and_verifies_the_counts(version, tmp_path):
+    release = check_out_release(version, tmp_path)
     async with (
         running_dev_server() as server,
         run_service(server.client, tmp_path) as service,

@@ -1,6 +1,6 @@
-"""The rollout of docs/upgrading.md, from the real code of each release since f2746246, on PostgreSQL.
+"""The rollout of docs/upgrading.md, from the real code of each release since 1.0.0, on PostgreSQL.
 
-In every run f2746246 installs the province, and its demo plays the users over HTTP.
+In every run 1.0.0 installs the province, and its demo plays the users over HTTP.
 """
 
 import json
@@ -25,11 +25,6 @@ from suyton.process import find_free_port
 from suyton.version import VERSION
 from tests.adapters.persistence.plain_sql import read_column
 from tests.compatibility.released_code import (
-    FIFTH_RELEASE,
-    FOURTH_RELEASE,
-    SECOND_RELEASE,
-    SIXTH_RELEASE,
-    THIRD_RELEASE,
     build_release_environment,
     check_out_release,
     mark_all_but_latest,
@@ -124,20 +119,20 @@ def list_tables_with_stale_rows(database_url):
 
 
 VERSIONS_AND_PACKS = {
-    SECOND_RELEASE: (None, "2026-10.5"),
-    THIRD_RELEASE: ("1.1.0", "2026-10.6"),
-    FOURTH_RELEASE: ("1.2.0", "2026-10.7"),
-    FIFTH_RELEASE: ("1.3.0", "2026-10.7"),
-    SIXTH_RELEASE: ("1.4.0", "2026-10.7"),
+    "1.0.0": (None, "2026-10.5"),
+    "1.1.0": ("1.1.0", "2026-10.6"),
+    "1.2.0": ("1.2.0", "2026-10.7"),
+    "1.3.0": ("1.3.0", "2026-10.7"),
+    "1.4.0": ("1.4.0", "2026-10.7"),
 }
-"""By commit: the version that the release reports, and the id of its newest rule pack."""
+"""By version: the version that its health check reports, and the id of its newest rule pack."""
 
 
-@pytest.mark.parametrize("commit", mark_all_but_latest(VERSIONS_AND_PACKS))
-def test_cases_at_every_stage_finish_across_a_rolling_upgrade(commit, postgres_server, tmp_path):
-    reported_version, pack_id = VERSIONS_AND_PACKS[commit]
-    environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {SECOND_RELEASE, commit}}
-    released, users = environs[commit], environs[SECOND_RELEASE]
+@pytest.mark.parametrize("version", mark_all_but_latest(VERSIONS_AND_PACKS))
+def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_server, tmp_path):
+    reported_version, pack_id = VERSIONS_AND_PACKS[version]
+    environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {"1.0.0", version}}
+    released, users = environs[version], environs["1.0.0"]
     is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
     # Until the version is raised, the last release marks its rows as today's code does.
     stale_after_old_writes = [] if reported_version == VERSION else ["nominations", "rounds", "sittings", "decisions"]
@@ -156,7 +151,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(commit, postgres_s
         with processes(tmp_path, settings) as service, released_users(url, settings | users) as play:
             service.start("temporal", temporal_server(temporal_port, tmp_path / "temporal.db"))
             play("install")
-            if commit != SECOND_RELEASE:
+            if version != "1.0.0":
                 migrating = service.start("migrate", suyton("migrate"), released)
                 assert migrating.wait(START_SECONDS) == 0, service.log("migrate")
             for name in ("worker", "api"):

@@ -10,7 +10,7 @@ from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Attestation, Claim, SubjectRecord
 from suyton.domain.rules.terms import Condition, Ground, Route, SubjectKind
 from tests.architecture.source import ROOT
-from tests.compatibility.released_code import FIRST_RELEASE, RELEASES, SECOND_RELEASE
+from tests.compatibility.released_code import RELEASES
 from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
 
 
@@ -29,10 +29,12 @@ def list_names(pack):
             yield from (f"paper {name}" for name in getattr(value, "dossier", value))
 
 
-@pytest.mark.parametrize("commit", RELEASES)
-def test_todays_packs_have_every_name_of_a_release(commit, tmp_path):
-    folder = "suyton/rules" if commit in {FIRST_RELEASE, SECOND_RELEASE} else "suyton/adapters/rules"
-    archive = subprocess.run(["git", "archive", f"{commit}:{folder}"], cwd=ROOT, capture_output=True, check=True)
+@pytest.mark.parametrize("version", RELEASES)
+def test_todays_packs_have_every_name_of_a_release(version, tmp_path):
+    folder = "suyton/rules" if version.startswith("1.0.0") else "suyton/adapters/rules"
+    archive = subprocess.run(
+        ["git", "archive", f"{RELEASES[version]}:{folder}"], cwd=ROOT, capture_output=True, check=True
+    )
     subprocess.run(["tar", "-x"], input=archive.stdout, cwd=tmp_path, check=True)
     today = {pack.id: set(list_names(pack)) for pack in RulePacks.load(overlay="").list_source_packs()}
     released = RulePacks.load(tmp_path, "").list_source_packs()

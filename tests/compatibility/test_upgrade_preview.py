@@ -26,8 +26,8 @@ def dump(file):
         return list(connection.iterdump())
 
 
-@pytest.mark.parametrize("archive_name", ["var-1", "var-2", "var-3"])
-def test_a_dry_run_lists_open_cases_and_changes_nothing(archive_name, database, capsys):
+@pytest.mark.parametrize("version", ["1.0.0-first", "1.0.0", "1.1.0"])
+def test_a_dry_run_lists_open_cases_and_changes_nothing(version, database, capsys):
     before = dump(database)
     assert run(["migrate", "--dry-run"]) == 0
     report = capsys.readouterr().out
@@ -43,14 +43,14 @@ def test_a_dry_run_lists_open_cases_and_changes_nothing(archive_name, database, 
     assert dump(database) == before
 
 
-@pytest.mark.parametrize("archive_name", ["var-4"])
+@pytest.mark.parametrize("version", ["1.2.0"])
 def test_a_dry_run_changes_nothing_in_a_province_with_rules_of_its_own(database):
     before = dump(database)
     assert run(["migrate", "--dry-run"]) == 0
     assert dump(database) == before
 
 
-@pytest.mark.parametrize("archive_name", ["var-2"])
+@pytest.mark.parametrize("version", ["1.0.0"])
 def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(database, tmp_path, monkeypatch, capsys):
     content = json.dumps({"what": OLD_NAME, "year": 2026, "holds": True})
     with closing(sqlite3.connect(database)) as connection, connection:
@@ -66,7 +66,7 @@ def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(da
     assert f"is now called award.{COMMUNE}.requirement.{NEW_NAME}" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("archive_name", ["var-2"])
+@pytest.mark.parametrize("version", ["1.0.0"])
 def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, capsys):
     assert run(["migrate", "--dry-run"]) == 0
     assert "Rounds: none is affected." in capsys.readouterr().out
@@ -81,9 +81,9 @@ def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, 
 
 
 @pytest.mark.parametrize(
-    ("archive_name", "overlay"), [("var-1", "bac-kan"), ("var-2", ""), ("var-3", ""), ("var-4", "")]
+    ("version", "overlay"), [("1.0.0-first", "bac-kan"), ("1.0.0", ""), ("1.1.0", ""), ("1.2.0", "")]
 )
-def test_the_folder_of_an_embedded_service_needs_no_settings(archive_name, overlay, database, monkeypatch, capsys):
+def test_the_folder_of_an_embedded_service_needs_no_settings(version, overlay, database, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", overlay)
     assert run(["migrate", "--dry-run"]) == 0
     with_settings, folder = capsys.readouterr().out, ["--var", str(database.parent)]
@@ -93,7 +93,7 @@ def test_the_folder_of_an_embedded_service_needs_no_settings(archive_name, overl
     assert run(["verify", *folder], {}) == 0
 
 
-@pytest.mark.parametrize("archive_name", ["var-2"])
+@pytest.mark.parametrize("version", ["1.0.0"])
 def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database, capsys):
     with closing(sqlite3.connect(database)) as connection, connection:
         (case_id,) = connection.execute("SELECT min(id) FROM nominations WHERE stage = 'in_council'").fetchone()
