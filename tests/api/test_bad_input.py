@@ -32,10 +32,10 @@ async def test_a_null_character_in_a_url_is_refused_on_every_database(database, 
     app = application(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as client:
         office = await sign_in_client(client, "so-noi-vu")
-        assert read_problem(await office.ask("/decisions/a%00b")) == (404, "not_found")
+        assert read_problem(await office.get("/decisions/a%00b")) == (404, "not_found")
         assert read_problem(await office.act("/decisions/a%00b/sending-back", {"reason": "Sai"})) == (404, "not_found")
         for path, name in (("/nominations", "unit_id"), ("/events", "case")):
-            answer = await office.ask(path, **{name: "a\0b"})
+            answer = await office.get(path, **{name: "a\0b"})
             assert (read_problem(answer), list(answer.json()["facts"])) == ((422, "request_invalid"), [f"query.{name}"])
             assert "X-Request-ID" in answer.headers
         await client.post(f"{API}/session", json={"login": "so-noi-vu", "password": PASSWORD})
@@ -91,7 +91,7 @@ async def test_an_error_page_that_cannot_reach_the_database_says_so(client_witho
 async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(standing_body, monkeypatch):
     monkeypatch.setattr("api.routes.people.list_recent_acts", fail_with(Panic()))
     monkeypatch.setattr(standing_body.client._transport, "raise_app_exceptions", False)
-    answer = await standing_body.ask("/recent-acts")
+    answer = await standing_body.get("/recent-acts")
     assert read_problem(answer) == (500, "internal_error")
     assert answer.headers["X-Request-ID"]
 

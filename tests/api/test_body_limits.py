@@ -18,7 +18,7 @@ from api.web.middleware.body_limit import BYTES_PER_MB, MAX_DRAIN_BYTES, get_bod
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, sign_in_client
 from tests.factories.databases import set_up_province
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.fixtures.service import UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app
 
@@ -42,7 +42,7 @@ async def server_url(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
     for one in app.user_middleware:
         if "limit_mb" in one.kwargs:
             one.kwargs.update(drain_seconds=2.0, grace_seconds=GRACE)
-    async with served(app) as there:
+    async with serve_app(app) as there:
         yield there
 
 
@@ -161,7 +161,7 @@ async def test_whoever_sends_a_little_too_much_reads_the_answer(server_url):
         answer = await unit.upload("a.pdf", "other", longer)
         assert (answer.status_code, answer.json()["code"]) == (413, "file_too_large")
         assert "connection" not in answer.headers
-        assert (await unit.ask("/me")).status_code == 200
+        assert (await unit.get("/me")).status_code == 200
 
 
 @pytest.mark.parametrize(

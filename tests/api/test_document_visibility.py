@@ -19,24 +19,24 @@ from tests.adapters.persistence.samples import (
     LEADER,
     NOW,
     PAPER,
-    STANDING,
+    STANDING_OFFICER,
     add_to_now,
     at_stage,
     build_act,
     build_actor,
+    build_draft_step,
     build_officer,
-    drafted,
+    build_proposal_step,
     issued,
     move,
-    proposed,
     record_numbered_paper,
-    store,
+    store_nomination,
 )
 from tests.adapters.persistence.signing_walk import to_be_numbered
 from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
-from tests.pages.page_reading import send
+from tests.pages.page_reading import submit_form
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -46,44 +46,44 @@ DOCUMENT_URL = f"/documents/{hashlib.sha256(PROOF).hexdigest()}"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
-async def handed_in(client: httpx.AsyncClient) -> tuple[ApiClient, Json]:
+async def upload_evidence(client: httpx.AsyncClient) -> tuple[ApiClient, Json]:
     unit = await sign_in_client(client, "ban-dan-toc")
     return unit, (await unit.upload("Quyết định.pdf", "evidence", PROOF)).json()
 
 
 async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(client_without_temporal):
-    unit, _ = await handed_in(client_without_temporal)
-    assert (await unit.ask(DOCUMENT_URL)).content == PROOF
-    assert (await (await sign_in_client(client_without_temporal, "kiem-toan")).ask(DOCUMENT_URL)).content == PROOF
+    unit, _ = await upload_evidence(client_without_temporal)
+    assert (await unit.get(DOCUMENT_URL)).content == PROOF
+    assert (await (await sign_in_client(client_without_temporal, "kiem-toan")).get(DOCUMENT_URL)).content == PROOF
     for login in ("so-y-te", "truong-khoi", "so-noi-vu", "chu-tich", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
+        assert read_problem(await outsider.get(DOCUMENT_URL)) == (404, "unknown"), login
 
 
 async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(client_without_temporal):
-    unit, reference = await handed_in(client_without_temporal)
+    unit, reference = await upload_evidence(client_without_temporal)
     await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
-    assert (await (await sign_in_client(client_without_temporal, "so-noi-vu")).ask(DOCUMENT_URL)).content == PROOF
+    assert (await (await sign_in_client(client_without_temporal, "so-noi-vu")).get(DOCUMENT_URL)).content == PROOF
     # The unit's bloc does not read its record.
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await outsider.ask(DOCUMENT_URL)) == (404, "unknown"), login
+        assert read_problem(await outsider.get(DOCUMENT_URL)) == (404, "unknown"), login
 
 
 async def test_naming_anothers_file_is_no_way_to_read_it(client_without_temporal):
-    _, reference = await handed_in(client_without_temporal)
+    _, reference = await upload_evidence(client_without_temporal)
     thief = await sign_in_client(client_without_temporal, "so-y-te")
     named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
     assert read_problem(named) == (422, "document_missing")
-    assert read_problem(await thief.ask(DOCUMENT_URL)) == (404, "unknown")
+    assert read_problem(await thief.get(DOCUMENT_URL)) == (404, "unknown")
 
 
 async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_without_temporal):
-    _, reference = await handed_in(client_without_temporal)
+    _, reference = await upload_evidence(client_without_temporal)
     page = await open_as(client_without_temporal, "so-y-te", "/subjects/so-y-te")
     form = next(one for one in page.forms if one.fields.get("fact_kind") == ["rating"])
     typed = {"fact:year": "2022", "fact:level": "excellent", "kept": json.dumps(reference)}
-    refused = await send(client_without_temporal, form, typed)
+    refused = await submit_form(client_without_temporal, form, typed)
     assert refused.status_code == 422
     assert "Không tìm thấy tài liệu đính kèm" in refused.text
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
@@ -91,7 +91,7 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_wi
 
 
 async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal):
-    await handed_in(client_without_temporal)
+    await upload_evidence(client_without_temporal)
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
     await sign_in(client_without_temporal, "ban-dan-toc")
     given = await client_without_temporal.get(url, params={"name": "a.bat"})
@@ -109,7 +109,7 @@ async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal
         (build_officer("ban-dan-toc"), True),
         (build_officer("so-y-te"), True),
         (LEADER, True),
-        (STANDING, True),
+        (STANDING_OFFICER, True),
         (CLERK, True),
         (build_officer("so-tai-chinh"), False),
         (build_actor("truong-khoi-2", (Role.BLOC_LEADER, "kinh-te")), False),
@@ -121,7 +121,7 @@ async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal
 )
 def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader, may):
     set_up_province(sqlite_database)
-    step = proposed()
+    step = build_proposal_step()
     consultation = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, add_to_now(days=5))
     sqlite_database.cases.record_nomination(replace(step, state=replace(step.state, consultations=(consultation,))))
     visibility = FileAccess(HeldFiles(), sqlite_database)
@@ -135,7 +135,7 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     item = at_stage(NominationStage.AWAITING_DECISION)
     repository.record_nomination(item)
-    number = to_be_numbered(sqlite_database, drafted((item.state,)))
+    number = to_be_numbered(sqlite_database, build_draft_step((item.state,)))
     numbered = repository.record_decision(number).decision
     awaiting_seal = repository.record_decision(record_numbered_paper(numbered)).decision
     assert awaiting_seal.numbered_paper is not None
@@ -148,7 +148,12 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
 
 @pytest.mark.parametrize(
     ("reader", "may"),
-    [(build_officer("ban-dan-toc"), True), (STANDING, True), (build_officer("so-y-te"), False), (LEADER, False)],
+    [
+        (build_officer("ban-dan-toc"), True),
+        (STANDING_OFFICER, True),
+        (build_officer("so-y-te"), False),
+        (LEADER, False),
+    ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
 def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_database, reader, may):
@@ -163,9 +168,9 @@ def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_
 def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
     set_up_province(sqlite_database)
     letter = replace(PAPER, sha256="c" * 64)
-    case = store(sqlite_database, NominationStage.IN_APPRAISAL)
-    returning = replace(build_act("return", STANDING, reason="Thiếu"), attachments=(letter,))
+    case = store_nomination(sqlite_database, NominationStage.IN_APPRAISAL)
+    returning = replace(build_act("return", STANDING_OFFICER, reason="Thiếu"), attachments=(letter,))
     move(sqlite_database, case, NominationAct.RETURN, returning)
     files = FileAccess(HeldFiles(), sqlite_database)
-    readers = (STANDING, build_officer("ban-dan-toc"), build_officer("so-y-te"), LEADER)
+    readers = (STANDING_OFFICER, build_officer("ban-dan-toc"), build_officer("so-y-te"), LEADER)
     assert [files.can_read_file(one, letter.sha256, NOW) for one in readers] == [True, True, False, False]

@@ -7,7 +7,7 @@ from urllib.parse import quote
 from tests.api.callers import API, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 
 MEGABYTE = 1024 * 1024
@@ -36,7 +36,7 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     assert "một trang web" in refused.json()["detail"]
     assert "pdf, csv, xls" in refused.json()["detail"]
     digest = hashlib.sha256(content).hexdigest()
-    assert read_problem(await unit.ask(f"/documents/{digest}")) == (404, "unknown")
+    assert read_problem(await unit.get(f"/documents/{digest}")) == (404, "unknown")
     misnamed = await unit.upload("bao-cao.bat", "achievement_report", b"echo")
     assert read_problem(misnamed) == (422, "file_misnamed")
 
@@ -63,14 +63,14 @@ async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(client_with
 async def test_documents_are_for_those_who_have_signed_in(client_without_temporal, unit):
     url = f"{API}/documents/{'0' * 64}"
     assert read_problem(await client_without_temporal.get(url)) == (401, "not_signed_in")
-    assert read_problem(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
-    assert read_problem(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
+    assert read_problem(await unit.get(f"/documents/{'0' * 64}")) == (404, "unknown")
+    assert read_problem(await unit.get("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
 
 
 async def test_while_the_virus_scanner_is_unavailable_nothing_is_accepted(sqlite_database, tmp_path):
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, clamav_address=NO_SERVER)
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         unit = await sign_in_client(client, "ban-dan-toc")
         answer = await unit.upload("a.pdf", "other", build_plain_pdf())
     assert read_problem(answer) == (503, "scanner_away")
@@ -82,7 +82,7 @@ async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, t
     half = build_plain_pdf(size=MEGABYTE // 2)
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         unit, other = await sign_in_client(client, "ban-dan-toc"), await sign_in_client(client, "so-y-te")
         proof = (await unit.upload("a.pdf", "evidence", half)).json()
         assert read_problem(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")

@@ -15,13 +15,13 @@ from suyton.domain.authority import Actor
 from suyton.domain.errors import StoreUnavailable
 from suyton.domain.person import Appoint, DismissPerson
 from suyton.domain.units.organisation import UnitEnding
-from tests.adapters.spreadsheets.office_lists import table, written
+from tests.adapters.spreadsheets.office_lists import build_table_file, build_workbook_file
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
+UNIT_HEADINGS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 
 
 @pytest.fixture
@@ -30,13 +30,13 @@ async def admin(client_without_temporal):
     return client_without_temporal
 
 
-async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
+async def upload_list(keeper, content, name="don-vi.xlsx", what="units", **more):
     form = (await open_page(keeper, f"/lists/{what}")).form(f"enter_{what}")
     files = {f"paper:{what}_list": (name, content)}
     return await keeper.post(f"/lists/{what}", data={**form.fields, **more}, files=files)
 
 
-def names_in(database):
+def read_unit_names(database):
     return {one.name for one in database.case_queries.list_units()}
 
 
@@ -52,25 +52,25 @@ def repacked(content, change, **more):
 
 async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admin, sqlite_database):
     names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
-    whole = table(HEADS, *([one] for one in names))
-    answer = await send(admin, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
+    whole = build_table_file(UNIT_HEADINGS, *([one] for one in names))
+    answer = await upload_list(admin, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
     assert answer.headers["location"].startswith("/lists/units/")
     while "refresh" in (page := await admin.get(answer.headers["location"])).headers:
         assert "trên 8 phần" in page.text
         await asyncio.sleep(0.5)
     assert page.headers["location"] == "/tasks"
-    assert names_in(sqlite_database) >= {*names}
+    assert read_unit_names(sqlite_database) >= {*names}
 
 
 async def test_a_workbook_with_macros_is_read_and_stored_without_them(admin, sqlite_database, tmp_path):
     usual = b"openxmlformats-officedocument.spreadsheetml.sheet.main"
     content = repacked(
-        table(HEADS, ["Sở Ngoại vụ"]),
+        build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"]),
         lambda part: part.replace(usual, b"ms-excel.sheet.macroEnabled.main"),
         vbaProject=b"Sub Auto_Open()",
     )
-    assert (await send(admin, content, "don-vi.xlsm")).status_code == 303
-    assert "Sở Ngoại vụ" in names_in(sqlite_database)
+    assert (await upload_list(admin, content, "don-vi.xlsm")).status_code == 303
+    assert "Sở Ngoại vụ" in read_unit_names(sqlite_database)
     [stored] = (tmp_path / "documents").glob("??/*")
     assert b"vbaProject" not in stored.read_bytes()
 
@@ -79,14 +79,14 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin):
     def fill(book):
         book.active.append(["Báo cáo năm 2026"])
         page = book.create_sheet("Đơn vị")
-        for row in (HEADS, ["Sở Ngoại vụ"], ["Tổng cộng: 1 đơn vị"]):
+        for row in (UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Tổng cộng: 1 đơn vị"]):
             page.append(row)
         page["C9000"].number_format = "@"
 
     usual = b"http://schemas.openxmlformats.org/spreadsheetml/2006/main"
     strict = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
-    content = repacked(written(fill), lambda part: part.replace(usual, strict))
-    page_html = (await send(admin, content, review="first")).text
+    content = repacked(build_workbook_file(fill), lambda part: part.replace(usual, strict))
+    page_html = (await upload_list(admin, content, review="first")).text
     assert "Thêm đơn vị (1)" in page_html
     assert "Bỏ qua: dòng tổng cộng" in page_html
     assert "Bỏ qua: không có các cột cần thiết: “Báo cáo năm 2026”" in page_html
@@ -95,7 +95,7 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin):
 @pytest.mark.parametrize("language", ["vi", "en"])
 async def test_the_template_sent_back_leaves_nothing_out(admin, language):
     template = await admin.get("/lists/units.xlsx", headers={"Accept-Language": language})
-    answer = await send(admin, template.content, review="first")
+    answer = await upload_list(admin, template.content, review="first")
     assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)
 
 
@@ -111,67 +111,75 @@ async def test_the_template_sent_back_leaves_nothing_out(admin, language):
     ],
 )
 async def test_a_row_in_doubt_founds_no_unit(admin, sqlite_database, row, status, said):
-    before = names_in(sqlite_database)
-    answer = await send(admin, table(HEADS, row))
+    before = read_unit_names(sqlite_database)
+    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, row))
     assert (answer.status_code, said in answer.text) == (status, True)
-    assert names_in(sqlite_database) == before
+    assert read_unit_names(sqlite_database) == before
 
 
 async def test_a_bloc_is_known_wherever_its_tone_stands(admin):
     bloc = "Khối thi đua Văn hoá - Xã hội"
     rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]
-    page_html = (await send(admin, table(HEADS, *rows), review="first")).text
+    page_html = (await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
     assert ("Ghi thành viên của khối (1)" in page_html, "Thêm khối" in page_html) == (True, False)
 
 
 @pytest.mark.completes("/lists/{what}")
 async def test_who_would_leave_a_bloc_is_named_beforehand(admin):
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
-    assert (await send(admin, table(HEADS, *rows, ["Trường C", "Khối Trường"]))).status_code == 303
-    page_html = (await send(admin, table(HEADS, *rows), review="first")).text
+    assert (
+        await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows, ["Trường C", "Khối Trường"]))
+    ).status_code == 303
+    page_html = (await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
     assert "không còn trong khối: Trường C" in page_html
 
 
 async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin):
-    answer = await send(admin, table(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
+    answer = await upload_list(admin, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
     assert "gần giống tên đã có" in answer.text
 
 
 async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin):
-    listed = table(["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"])
-    assert "Trần Văn Số (912345678)" in (await send(admin, listed, what="people", review="first")).text
+    listed = build_table_file(
+        ["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"]
+    )
+    assert "Trần Văn Số (912345678)" in (await upload_list(admin, listed, what="people", review="first")).text
 
 
 async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin, sqlite_database):
-    answer = await send(admin, table(HEADS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
+    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
     assert answer.status_code == 422
     assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words
-    assert "Sở Ngoại vụ" not in names_in(sqlite_database)
-    assert (await send(admin, table(HEADS, ["Sở\nNgoại vụ"]))).status_code == 303
-    assert "Sở Ngoại vụ" in names_in(sqlite_database)
+    assert "Sở Ngoại vụ" not in read_unit_names(sqlite_database)
+    assert (await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Sở\nNgoại vụ"]))).status_code == 303
+    assert "Sở Ngoại vụ" in read_unit_names(sqlite_database)
 
 
-PEOPLE = ["Họ và tên", "Tài khoản", "Vai trò"]
+PEOPLE_HEADINGS = ["Họ và tên", "Tài khoản", "Vai trò"]
 OFFICER = "Cán bộ đơn vị, Sở Y tế"
 
 
 async def preview(admin, *rows):
-    response = await send(admin, table(PEOPLE, *rows), what="people", review="first")
+    response = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people", review="first")
     return read_page(response.text).form("enter_people")
 
 
 async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner(admin):
-    answer = await send(admin, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people")
+    answer = await upload_list(
+        admin, build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
+    )
     assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
-    twice = table(PEOPLE, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER])
-    assert "là của Nông Thị Lan" in (await send(admin, twice, what="people")).text
+    twice = build_table_file(
+        PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
+    )
+    assert "là của Nông Thị Lan" in (await upload_list(admin, twice, what="people")).text
 
 
 async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin, sqlite_database):
     form = await preview(admin, ["Nông Thị Lan", "lan.nt", OFFICER])
     assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
-    other = table(PEOPLE, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
-    assert (await send(admin, other, what="people")).status_code == 303
+    other = build_table_file(PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
+    assert (await upload_list(admin, other, what="people")).status_code == 303
     again = await admin.post(form.action, data=form.untouched)
     assert (again.status_code, "đã khác lần xem trước" in again.text) == (422, True)
     assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 1
@@ -187,7 +195,7 @@ async def test_a_person_who_left_is_named_before_anybody_is_added(admin, sqlite_
     person = sqlite_database.people.get_person("so-van-hoa")
     sqlite_database.people.apply_request(person, leaving, "leaves", datetime.now(UTC), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [person.name, person.login, OFFICER]
-    answer = await send(admin, table(PEOPLE, *rows), what="people")
+    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "B3: tài khoản “so-van-hoa” của Hoàng Thu Giang đã đóng" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
@@ -195,7 +203,7 @@ async def test_a_person_who_left_is_named_before_anybody_is_added(admin, sqlite_
 async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin, sqlite_database):
     own_name = sqlite_database.people.get_person("quan-tri").name
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [own_name, "quan-tri", OFFICER]
-    answer = await send(admin, table(PEOPLE, *rows), what="people")
+    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "C3: Không ai tự thay đổi tài khoản của mình" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
@@ -203,7 +211,7 @@ async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin, sqli
 async def test_a_login_outside_the_province_is_refused_without_its_owner(admin, sqlite_database):
     sqlite_database.accounts.save_account(Account("noi-khac", "noi-khac", "Lý Nơi Khác"), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], ["Sằm Văn Quý", "noi-khac", OFFICER]
-    answer = await send(admin, table(PEOPLE, *rows), what="people")
+    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words
     assert "Lý Nơi Khác" not in answer.text
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
@@ -211,8 +219,8 @@ async def test_a_login_outside_the_province_is_refused_without_its_owner(admin, 
 
 async def test_a_repeated_row_does_not_stop_a_list_of_people(admin, sqlite_database):
     twice = ["Dương Văn Hai", "duong.hai", OFFICER]
-    listed = table(PEOPLE, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER])
-    assert (await send(admin, listed, what="people")).status_code == 303
+    listed = build_table_file(PEOPLE_HEADINGS, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER])
+    assert (await upload_list(admin, listed, what="people")).status_code == 303
     assert {"duong.hai", "duong.ba"} <= sqlite_database.people.list_taken_logins()
 
 
@@ -259,36 +267,38 @@ def find_bloc_year(database, bloc_id):
 
 
 async def test_one_more_unit_joins_a_known_bloc_which_keeps_the_others(admin, sqlite_database):
-    await send(admin, table(HEADS, *SCHOOLS))
+    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
     for _ in range(2):
-        assert (await send(admin, table(HEADS, ["Trường D", "Khối Trường"]))).status_code == 303
+        assert (
+            await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Trường D", "Khối Trường"]))
+        ).status_code == 303
     year = find_bloc_year(sqlite_database, "khoi-truong")
     assert year.member_unit_ids == ("truong-a", "truong-b", "truong-c", "truong-d")
     assert (year.leader_unit_id, year.deputy_unit_id) == ("truong-a", "truong-b")
 
 
 async def test_a_unit_of_another_bloc_is_named_before_any_unit_is_added(admin, sqlite_database):
-    await send(admin, table(HEADS, *SCHOOLS))
-    answer = await send(admin, table(HEADS, *CLINICS, ["Trường C", "Khối Y"]))
+    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
+    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"]))
     assert "B4: Trường C thuộc khối thi đua khác" in read_page(answer.text).words
-    assert "Trạm Một" not in names_in(sqlite_database)
+    assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 
 async def test_a_unit_moves_between_blocs_whichever_is_listed_first(admin, sqlite_database):
-    await send(admin, table(HEADS, *SCHOOLS))
-    moved = table(HEADS, *CLINICS, ["Trường C", "Khối Y"], *SCHOOLS[:2])
-    assert (await send(admin, moved)).status_code == 303
+    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
+    moved = build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"], *SCHOOLS[:2])
+    assert (await upload_list(admin, moved)).status_code == 303
     assert "truong-c" in find_bloc_year(sqlite_database, "khoi-y").member_unit_ids
 
 
 async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(admin, sqlite_database):
-    await send(admin, table(HEADS, ["Trạm Cũ"]))
+    await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Trạm Cũ"]))
     officer = sqlite_database.accounts.get_actor("so-noi-vu")
     ending = UnitEnding(ended_on=date(2020, 1, 1), successor_id="", decision_number="1/QĐ")
     sqlite_database.units.merge_or_dissolve("tram-cu", ending, officer, "ends", datetime.now(UTC))
-    answer = await send(admin, table(HEADS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
+    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
     assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words
-    assert "Trạm Một" not in names_in(sqlite_database)
+    assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 
 @pytest.mark.parametrize("path", ["/lists/proposals", "/lists/abc", "/lists/abc.xlsx"])

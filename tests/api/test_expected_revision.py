@@ -5,7 +5,7 @@ import pytest
 
 from tests.api.accounts.new_accounts import joined
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
-from tests.api.nominations.proposals import UNITS, proposed, stage_of
+from tests.api.nominations.proposals import UNITS, propose_sudden_award, read_stage
 from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import sign_in
 
@@ -22,7 +22,7 @@ async def colleague(service):
         yield await joined(client, "dong-nghiep", "standing_officer/so-noi-vu")
 
 
-async def send(caller, form, **typed):
+async def submit_and_follow(caller, form, **typed):
     """Send a form, and return the page that follows once the work is done."""
     page = await caller.post(form.action, data=form.untouched | typed, follow_redirects=True)
     while "refresh" in page.headers:
@@ -42,68 +42,70 @@ async def return_and_resubmit(caller, colleague, case):
 
 
 async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client, colleague, service):
-    case = await proposed(anonymous_client, UNITS[0], "Giữ kè")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ kè")
     await sign_in(anonymous_client, "so-noi-vu")
     passing = (await open_page(anonymous_client, f"/nominations/{case}")).form("pass_appraisal")
-    receipt = read_page((await send(anonymous_client, passing, **PASSED)).text).form("take_back")
+    receipt = read_page((await submit_and_follow(anonymous_client, passing, **PASSED)).text).form("take_back")
     recent = (await open_page(anonymous_client, "/recent")).forms
     (listed,) = [one for one in recent if f"/{case}/acts/" in one.action]
     await colleague.do(f"/nominations/{case}/refusal", WHY)
     for undo in (receipt, listed):
-        answer = await send(anonymous_client, undo)
+        answer = await submit_and_follow(anonymous_client, undo)
         assert answer.is_client_error
-        assert stage_of(service, case) == "refused"
+        assert read_stage(service, case) == "refused"
     assert "Phần mềm quản lý cán bộ" in read_page(answer.text).form("take_back").text
 
 
 async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(anonymous_client, colleague, service):
-    case = await proposed(anonymous_client, UNITS[0], "Giữ cầu")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ cầu")
     office = await sign_in_client(anonymous_client, "so-noi-vu")
     await office.do(f"/nominations/{case}/consultations", QUESTION)
     await sign_in(anonymous_client, "so-noi-vu")
     undo = (await open_page(anonymous_client, f"/nominations/{case}")).form("take_back")
     (consultation,) = service.database.case_queries.get_nomination(case).consultations
     await colleague.do(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
-    answer = await send(anonymous_client, undo)
+    answer = await submit_and_follow(anonymous_client, undo)
     assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
     assert service.database.case_queries.get_nomination(case).last_act.act == "close_consultation"
 
 
 async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client, colleague, service):
-    cases = [await proposed(anonymous_client, UNITS[0], f"Cứu lúa {nth}") for nth in range(3)]
-    done = await send(anonymous_client, await review_many(anonymous_client, "pass_appraisal", cases), **PASSED)
+    cases = [await propose_sudden_award(anonymous_client, UNITS[0], f"Cứu lúa {nth}") for nth in range(3)]
+    done = await submit_and_follow(
+        anonymous_client, await review_many(anonymous_client, "pass_appraisal", cases), **PASSED
+    )
     (link,) = [one for one in read_page(done.text).links if one.startswith("/many?act=take_back")]
     await colleague.do(f"/nominations/{cases[0]}/refusal", WHY)
     undo = (await open_page(anonymous_client, link)).form("take_back")
     assert set(undo.fields["nomination_id"]) == set(cases[1:])
     await colleague.do(f"/nominations/{cases[1]}/return", WHY)
-    assert "1 xong, 1 chưa được" in (await send(anonymous_client, undo)).text
-    assert [stage_of(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
+    assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, undo)).text
+    assert [read_stage(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
 
 
 async def test_a_dossier_sent_again_during_a_review_does_not_pass(anonymous_client, colleague, service):
-    cases = [await proposed(anonymous_client, UNITS[0], f"Cứu ngô {nth}") for nth in range(2)]
+    cases = [await propose_sudden_award(anonymous_client, UNITS[0], f"Cứu ngô {nth}") for nth in range(2)]
     review = await review_many(anonymous_client, "pass_appraisal", cases)
     await return_and_resubmit(anonymous_client, colleague, cases[0])
-    without_remark = read_page((await send(anonymous_client, review)).text)
+    without_remark = read_page((await submit_and_follow(anonymous_client, review)).text)
     assert "hồ sơ đã thay đổi" in without_remark.text
     assert f"seen:{cases[0]}" not in without_remark.form("pass_appraisal").fields
-    assert "1 xong, 1 chưa được" in (await send(anonymous_client, review, **PASSED)).text
-    assert stage_of(service, cases[0]) == "in_appraisal"
+    assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, review, **PASSED)).text
+    assert read_stage(service, cases[0]) == "in_appraisal"
 
 
 async def test_the_review_of_a_grave_act_is_refused_after_a_change(anonymous_client, colleague, service):
-    case = await proposed(anonymous_client, UNITS[0], "Giữ đập")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ đập")
     await sign_in(anonymous_client, UNITS[0])
     form = (await open_page(anonymous_client, f"/nominations/{case}")).form("withdraw")
     review = (await open_review(anonymous_client, form, WHY)).form("withdraw")
     await colleague.do(f"/nominations/{case}/consultations", QUESTION)
-    assert (await send(anonymous_client, review)).status_code == 409
-    assert stage_of(service, case) == "in_appraisal"
+    assert (await submit_and_follow(anonymous_client, review)).status_code == 409
+    assert read_stage(service, case) == "in_appraisal"
 
 
 async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(anonymous_client, colleague, service):
-    case = await proposed(anonymous_client, UNITS[0], "Giữ rừng")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ rừng")
     office = await sign_in_client(anonymous_client, "so-noi-vu")
     seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]
     undo = f"/nominations/{case}/taking-back?expected_revision="
@@ -122,7 +124,7 @@ async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(anonymo
 
 
 async def test_the_button_that_stays_on_the_case_names_its_act(anonymous_client):
-    case, _ = [await proposed(anonymous_client, unit, "Giữ chợ") for unit in UNITS]
+    case, _ = [await propose_sudden_award(anonymous_client, unit, "Giữ chợ") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     page = await open_page(anonymous_client, f"/nominations/{case}")
     assert "Trả lại, ở lại hồ sơ này" in page.text

@@ -31,7 +31,7 @@ async def test_an_export_too_many_must_be_retried_later(client_without_temporal)
 async def test_a_year_of_the_archive_is_one_that_there_can_be(client_without_temporal, auditor):
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):
-            assert read_problem(await auditor.ask(path, year=year)) == (422, "request_invalid")
+            assert read_problem(await auditor.get(path, year=year)) == (422, "request_invalid")
     headers = auditor.headers | {"Last-Event-ID": "9" * 5000}
     answer = await client_without_temporal.get(f"{API}/events/stream", headers=headers)
     assert read_problem(answer) == (404, "unknown")

@@ -33,8 +33,8 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
 
 async def test_nothing_but_styles_and_scripts_is_cached_by_a_browser_or_a_proxy(client_without_temporal, unit):
     paper = await unit.upload("a.pdf", "other", build_plain_pdf())
-    answers = [await unit.ask(path) for path in ("/me", "/tasks", "/nominations", "/history")]
-    answers += [paper, await unit.ask(f"/documents/{paper.json()['sha256']}")]
+    answers = [await unit.get(path) for path in ("/me", "/tasks", "/nominations", "/history")]
+    answers += [paper, await unit.get(f"/documents/{paper.json()['sha256']}")]
     answers += [await client_without_temporal.get(path) for path in ("/sign-in", "/tasks", "/nowhere")]
     for answer in answers:
         assert answer.headers["cache-control"] == "no-store", answer.url

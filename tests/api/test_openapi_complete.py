@@ -14,7 +14,7 @@ from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
 from tests.architecture.source import PRODUCT, sources
 from tests.fixtures.service import build_test_settings
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 from tests.support.openapi import list_problem_codes
 
 METHODS = ("get", "post", "delete", "put", "patch")
@@ -49,7 +49,7 @@ FILES = {
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
     folder = tmp_path_factory.mktemp("described")
     with Database.connect(build_test_settings(folder).database_url) as database:
-        async with visit(await build_app(database, folder)) as client:
+        async with open_http_client(await build_app(database, folder)) as client:
             answer = await client.get(f"{API}/openapi.json")
     assert answer.status_code == 200
     return answer.json()

@@ -39,7 +39,7 @@ async def test_a_collection_that_came_whole_still_does(auditor):
     whole = await auditor.read("/units", limit=1)
     assert (len(whole["items"]) > 1, whole["next_cursor"]) == (True, "")
     assert await auditor.read("/units", page_size=len(whole["items"])) == whole
-    assert read_problem(await auditor.ask("/units", cursor="2")) == (400, "cursor_invalid")
+    assert read_problem(await auditor.get("/units", cursor="2")) == (400, "cursor_invalid")
 
 
 def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():
@@ -61,7 +61,7 @@ async def test_every_collection_without_an_id_in_its_path_can_be_paged(auditor, 
     paged = 0
     for path in (one for one in paths if "{" not in one):
         reader = admin if path in {"/people", "/subscriptions"} else auditor
-        first = await reader.ask(path, page_size=1)
+        first = await reader.get(path, page_size=1)
         assert first.status_code < 500, path
         if cursor := first.json().get("next_cursor"):
             assert len(await reader.read_list(path, page_size=1, cursor=cursor)) <= 1, path

@@ -94,7 +94,7 @@ async def test_a_report_without_a_year_is_of_the_year_under_review(unit):
 
 
 async def test_a_report_refuses_a_year_of_two_digits(unit):
-    assert (await unit.ask("/statistics/timeliness", year=26)).status_code == 422
+    assert (await unit.get("/statistics/timeliness", year=26)).status_code == 422
 
 
 @pytest.mark.parametrize(

@@ -68,19 +68,19 @@ async def test_the_commonest_requests_cost_no_more_than_they_did(anonymous_clien
         await sign_in_client(anonymous_client, "so-noi-vu"),
     )
     await unit.read("/tasks")
-    first_use = await office.ask("/me")
+    first_use = await office.get("/me")
     # The first proposal stores the rules that it names.
     await unit.open_case("/nominations", await unit.sudden_proposal("so-y-te", "Giữ trạm xá"))
     proposal = await unit.act("/nominations", await unit.sudden_proposal("so-y-te", "Giữ kho thuốc"))
     case = f"/nominations/{proposal.json()['chain'].partition(':')[2]}"
     answers = {
         "first use of a token": first_use,
-        "who am I": await office.ask("/me"),
+        "who am I": await office.get("/me"),
         "upload": await unit.upload("a.txt", "other", b"a paper"),
         "proposal": proposal,
-        "a case, by its unit": await unit.ask(case),
-        "a case, by the office": await office.ask(case),
-        "tasks": await office.ask("/tasks"),
+        "a case, by its unit": await unit.get(case),
+        "a case, by the office": await office.get(case),
+        "tasks": await office.get("/tasks"),
         "act": await office.act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
     }
     for name, answer in answers.items():

@@ -12,8 +12,8 @@ from suyton.domain.procedure import CaseT, Step
 from tests.adapters.persistence import samples
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
-from tests.support.in_process import build_app, visit
-from tests.support.statements import sent_to
+from tests.support.in_process import build_app, open_http_client
+from tests.support.statements import capture_statements
 
 LISTS = {
     "so-noi-vu": (
@@ -56,7 +56,7 @@ def add_cases(database: Database, numbers: range) -> None:
         for one in (appraised, council, signing):
             repository.record_nomination(one)
         repository.record_sitting(judged(samples.convened((council.state,), f"s-{number}")))
-        repository.record_decision(samples.drafted((signing.state,), f"d-{number}"))
+        repository.record_decision(samples.build_draft_step((signing.state,), f"d-{number}"))
 
 
 @pytest.mark.slow
@@ -69,11 +69,11 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_
     secret, _ = sqlite_database.credentials.create_session(login, now, now + timedelta(hours=1))
     app = await build_app(sqlite_database, tmp_path)
     counts: dict[str, list[int]] = {}
-    async with visit(app, cookies={SESSION_COOKIE: secret}) as caller:
+    async with open_http_client(app, cookies={SESSION_COOKIE: secret}) as caller:
         for numbers in (range(FEW), range(FEW, MANY)):
             add_cases(sqlite_database, numbers)
             for path in LISTS[login]:
-                with sent_to(sqlite_database.engine) as sent:
+                with capture_statements(sqlite_database.engine) as sent:
                     assert (await caller.get(path)).status_code == 200, path
                 if login != "so-y-te" and not path.startswith("/api/"):  # a unit's bloc is looked up by itself
                     requests = [one for one in sent if "FROM provinces" in one or "JOIN provinces" in one]

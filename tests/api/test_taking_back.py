@@ -4,7 +4,7 @@ import httpx
 import pytest
 
 from tests.api.callers import Json
-from tests.api.nominations.proposals import UNITS, proposed, stage_of
+from tests.api.nominations.proposals import UNITS, propose_sudden_award, read_stage
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
@@ -18,20 +18,20 @@ async def send_return(caller: httpx.AsyncClient, case: str, typed: Json) -> http
 
 
 async def test_the_receipt_of_a_wrong_return_takes_it_back(anonymous_client, service):
-    case = await proposed(anonymous_client, UNITS[0], "Cứu nạn")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Cứu nạn")
     await sign_in(anonymous_client, "so-noi-vu")
     done = await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})
-    assert stage_of(service, case) == "returned"
+    assert read_stage(service, case) == "returned"
     way_back = read_page(done.text).form("take_back")
     after = await anonymous_client.post(way_back.action, data=way_back.fields, follow_redirects=True)
     assert "Đã rút lại việc vừa làm" in after.text
-    assert stage_of(service, case) == "in_appraisal"
+    assert read_stage(service, case) == "in_appraisal"
     assert "take_back" not in read_page(after.text).acts
 
 
 @pytest.mark.completes("/many")
 async def test_many_acts_are_taken_back_together(anonymous_client, service):
-    cases = [await proposed(anonymous_client, unit, "Dập cháy") for unit in UNITS]
+    cases = [await propose_sudden_award(anonymous_client, unit, "Dập cháy") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
     form = (await open_page(anonymous_client, "/many", ticked)).form("return_for_supplement")
@@ -44,11 +44,11 @@ async def test_many_acts_are_taken_back_together(anonymous_client, service):
     assert done.url.path in (await open_page(anonymous_client, "/recent")).links
     review = (await open_page(anonymous_client, way_back)).form("take_back")
     await anonymous_client.post(review.action, data=review.fields, follow_redirects=True)
-    assert {stage_of(service, one) for one in cases} == {"in_appraisal"}
+    assert {read_stage(service, one) for one in cases} == {"in_appraisal"}
 
 
 async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, service):
-    first, second = [await proposed(anonymous_client, unit, "Vượt lũ") for unit in UNITS]
+    first, second = [await propose_sudden_award(anonymous_client, unit, "Vượt lũ") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     await send_return(anonymous_client, first, {"reason": "Thiếu chữ ký"})
     page = await open_page(anonymous_client, f"/nominations/{second}")
@@ -59,7 +59,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, 
 
 
 async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(anonymous_client, service):
-    case = await proposed(anonymous_client, UNITS[0], "Hộ đê trong đêm")
+    case = await propose_sudden_award(anonymous_client, UNITS[0], "Hộ đê trong đêm")
     await sign_in(anonymous_client, "so-noi-vu")
     await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})  # reads the receipt
     recent = (await anonymous_client.get("/recent")).text
@@ -67,5 +67,5 @@ async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(anonymo
     undone = {**way_back.fields, "onward": "/recent"}
     after = await anonymous_client.post(way_back.action, data=undone, follow_redirects=True)
     assert after.url.path == "/recent"
-    assert stage_of(service, case) == "in_appraisal"
+    assert read_stage(service, case) == "in_appraisal"
     assert "<s>" in after.text

@@ -13,7 +13,7 @@ def note(database: Path, word: str) -> None:
         connection.execute("INSERT INTO said VALUES (?)", [word])
 
 
-def said(database: Path) -> list[str]:
+def read_stored_words(database: Path) -> list[str]:
     with closing(sqlite3.connect(database)) as connection:
         return [word for (word,) in connection.execute("SELECT word FROM said")]
 

@@ -17,7 +17,7 @@ from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.repair import format_repair_report
 from suyton.process import StateFolder, build_sqlite_url
-from tests.cli.backups import back_up, note, said
+from tests.cli.backups import back_up, note, read_stored_words
 
 pytestmark = pytest.mark.slow
 
@@ -45,7 +45,7 @@ def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
         note(home / name, "after")
     (home / "documents" / paper[:2] / paper).write_bytes(b"other")
     assert run(["restore", str(taken), "--var", str(home)]) == 0
-    assert [said(home / name) for name in DATABASES] == [["before"], ["before"]]
+    assert [read_stored_words(home / name) for name in DATABASES] == [["before"], ["before"]]
     with store.open(paper) as content:
         assert content.read() == b"paper"
     assert (home / "ballot-keys" / "b1").exists()
@@ -148,7 +148,7 @@ def test_a_folder_of_backups_stands_for_the_newest_that_was_taken(home, tmp_path
     (folder / "2090-01-01T00-00-00-before-restore").mkdir()
     note(home / DATABASES[1], "after")
     assert run(["restore", str(folder), "--var", str(home)]) == 0
-    assert said(home / DATABASES[1]) == ["before"]
+    assert read_stored_words(home / DATABASES[1]) == ["before"]
 
 
 def test_no_copy_of_a_document_is_removed_while_the_nightly_check_reports_damage(home, tmp_path, monkeypatch, capsys):
@@ -217,4 +217,4 @@ def test_a_restore_does_not_leave_the_replaced_data_in_the_container(home, tmp_p
     taken = back_up(home, tmp_path / "backups")
     note(home / "suyton.db", "after")
     assert run(["restore", str(taken), "--yes", "--save-to", "saved", "--var", str(home)]) == 2
-    assert said(home / "suyton.db") == ["before", "after"]
+    assert read_stored_words(home / "suyton.db") == ["before", "after"]

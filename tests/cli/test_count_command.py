@@ -17,7 +17,7 @@ from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_c
 from suyton.domain.ballot.published import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
 from tests.support.counts import fake_paper_hash, published, with_votes
-from tests.support.servers.processes import suyton
+from tests.support.servers.processes import build_suyton_command
 
 COUNT = published()
 
@@ -132,7 +132,9 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
 
 @pytest.mark.slow
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
-    command = suyton("verify", "count", _file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig")))
+    command = build_suyton_command(
+        "verify", "count", _file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig"))
+    )
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}
     ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)
     assert (ended.returncode, ended.stdout.splitlines()[-1]) == (0, b"Everything agrees.")

@@ -22,7 +22,7 @@ from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.domain.signals import Message, NominationWithdrawn
 from tests.adapters.persistence import samples
 from tests.support.servers.small_servers import closed_address, serving_text
-from tests.support.tampering import corrupt_page, tamper
+from tests.support.tampering import corrupt_page, tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
@@ -96,7 +96,7 @@ def test_a_stopped_service_is_checked_as_far_as_possible_and_stays_unchanged(hom
 
 def test_damage_outranks_what_could_not_be_checked_in_both_languages(home, doctor):
     with connect(home) as database:
-        tamper(database, "UPDATE rounds SET year = 2022")
+        tamper_with_database(database, "UPDATE rounds SET year = 2022")
     for language, title in (("en", "✗ Audit log"), ("vi_VN", "✗ Sổ")):
         status, printed = doctor(LANG=language)
         assert (status, "`suyton restore" in find_line(printed, title)) == (1, True)

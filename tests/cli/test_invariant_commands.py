@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.record.fact_acts import FactStanding
 from tests.adapters.persistence.wrong_data import PERSON, Awards
 from tests.factories.databases import set_up_province
-from tests.support.tampering import tamper
+from tests.support.tampering import tamper_with_database
 
 pytestmark = pytest.mark.slow
 
@@ -84,7 +84,7 @@ def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
 
 
 def test_nothing_is_repaired_where_the_audit_log_is_not_intact(awards, suyton):
-    tamper(awards.database, "UPDATE facts SET standing = 'struck' WHERE id = 'h-n1'")
+    tamper_with_database(awards.database, "UPDATE facts SET standing = 'struck' WHERE id = 'h-n1'")
     status, out, _ = suyton("repair", "data")
     assert status == 1
     assert f"The audit log of subject:{PERSON} is not intact" in out

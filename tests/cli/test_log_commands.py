@@ -8,11 +8,11 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.transparency.configured import read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
-from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, SigningKit
+from tests.adapters.documents.signing.kit import DATE_LINE, FIELDS, NUMBER_GIVEN, SEAL_HOLDER, SigningKit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.history.audited_data import EDITED
 from tests.factories.databases import LOG_KEYS
-from tests.support.tampering import rehash_audit_log, tamper
+from tests.support.tampering import rehash_audit_log, tamper_with_database
 
 pytestmark = pytest.mark.slow
 
@@ -50,7 +50,7 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
             database.cases.record_round(samples.opened_round(year))
         kept.write_text(str(database.transparency_log.sign_checkpoint_if_log_grew()), "utf-8")
         assert run([*asked, str(kept)]) == 0
-        tamper(database, EDITED)
+        tamper_with_database(database, EDITED)
         rehash_audit_log(database)
     (tmp_path / "book-sum").unlink()
     assert run(["verify", "--var", str(tmp_path)]) == 0
@@ -66,7 +66,9 @@ def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
     file.write_bytes(desk.sealed)
     assert run(asked) == 1
     foreign = "c2sp.org/tlog-proof@v1\nindex 0\n\nx\n1\n\n— x x\n"
-    file.write_bytes(desk.signed_by(OFFICE, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATED, foreign)))
+    file.write_bytes(
+        desk.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATE_LINE, foreign))
+    )
     assert run(asked) == 1
     assert "is not valid" in capsys.readouterr().out
     file.write_bytes(b"no PDF")

@@ -13,7 +13,7 @@ from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
-from tests.cli.backups import back_up, note, said
+from tests.cli.backups import back_up, note, read_stored_words
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 from tests.support.tampering import corrupt_page
@@ -75,14 +75,14 @@ def test_neither_a_refused_restore_nor_a_check_changes_the_backup(home, taken, m
 def test_a_piped_answer_counts_and_empty_input_goes_on(home, taken, monkeypatch, piped, status):
     monkeypatch.setattr("sys.stdin", io.StringIO(piped))
     assert restore(home, taken) == status
-    assert said(home / "suyton.db") == (["before", "after"] if status else ["before"])
+    assert read_stored_words(home / "suyton.db") == (["before", "after"] if status else ["before"])
 
 
 def test_empty_input_is_no_consent_to_a_restore_without_a_safety_copy(home, taken, monkeypatch, capsys):
     monkeypatch.setattr("sys.stdin", io.StringIO(""))
     assert restore(home, taken, "--no-save") == 2
     assert "--yes" in capsys.readouterr().err
-    assert said(home / "suyton.db") == ["before", "after"]
+    assert read_stored_words(home / "suyton.db") == ["before", "after"]
     shutil.rmtree(home)  # now nothing can be lost
     assert restore(home, taken, "--no-save") == 0
 
@@ -140,7 +140,7 @@ def test_a_damaged_database_is_replaced_after_a_second_question(home, taken, mon
     assert "No safety copy" in capsys.readouterr().out
     assert (home / "suyton.db").read_bytes() == b"damaged" * 1000
     assert restore(home, taken) == 0
-    assert said(home / "suyton.db") == ["before"]
+    assert read_stored_words(home / "suyton.db") == ["before"]
 
 
 def test_the_database_is_still_saved_if_only_temporal_is_damaged(home, taken, monkeypatch):
@@ -148,7 +148,10 @@ def test_the_database_is_still_saved_if_only_temporal_is_damaged(home, taken, mo
     type_answers(monkeypatch, "y", "y")
     assert restore(home, taken) == 0
     [saved] = taken.parent.glob("*-before-restore")
-    assert (said(saved / "register"), said(home / "temporal.db")) == (["before", "after"], ["before"])
+    assert (read_stored_words(saved / "register"), read_stored_words(home / "temporal.db")) == (
+        ["before", "after"],
+        ["before"],
+    )
 
 
 def test_a_backup_on_a_read_only_disk_is_restored(home, taken, tmp_path, monkeypatch, capsys):
@@ -164,7 +167,10 @@ def test_a_backup_on_a_read_only_disk_is_restored(home, taken, tmp_path, monkeyp
     assert "--save-to" in capsys.readouterr().err
     assert restore(home, taken, "--save-to", str(tmp_path / "elsewhere")) == 0
     [saved] = (tmp_path / "elsewhere").glob("*-before-restore")
-    assert (said(saved / "register"), said(home / "suyton.db")) == (["before", "after"], ["before"])
+    assert (read_stored_words(saved / "register"), read_stored_words(home / "suyton.db")) == (
+        ["before", "after"],
+        ["before"],
+    )
 
 
 def test_a_lost_folder_is_named_as_missing_and_needs_no_safety_copy(home, taken, capsys):
@@ -184,7 +190,7 @@ def test_damage_to_temporals_part_fails_the_check_and_the_restore(home, taken, d
     assert check(home, taken.parent) == 1
     assert "engine-1 is damaged" in capsys.readouterr().out
     assert restore(home, taken) == 2
-    assert said(home / "suyton.db") == ["before", "after"]
+    assert read_stored_words(home / "suyton.db") == ["before", "after"]
 
 
 def test_the_next_backup_replaces_a_damaged_copy_of_a_document(home, tmp_path):

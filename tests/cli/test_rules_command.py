@@ -20,12 +20,12 @@ HUNG_YEN = ROOT / "tests" / "provinces" / "files" / "hung-yen.toml"
 Output = pytest.CaptureFixture[str]
 
 
-def _told(output: Output, *arguments: str) -> str:
+def read_stdout(output: Output, *arguments: str) -> str:
     assert run(["rules", *arguments]) == 0
     return output.readouterr().out
 
 
-def _refused(output: Output, *arguments: str) -> str:
+def read_refusal(output: Output, *arguments: str) -> str:
     assert run(["rules", *arguments]) == 1
     told = output.readouterr()
     assert told.out == ""
@@ -34,7 +34,7 @@ def _refused(output: Output, *arguments: str) -> str:
 
 @pytest.mark.parametrize("overlay", ["", "bac-kan", "son-ha"])
 def test_check_says_of_each_pack_its_days_hash_awards_and_what_nobody_read(capsys, overlay):
-    lines = _told(capsys, "check", "--overlay", overlay).splitlines()
+    lines = read_stdout(capsys, "check", "--overlay", overlay).splitlines()
     books = RulePacks.load(overlay=overlay).packs()
     if overlay:
         assert lines.pop() == f"✓ {overlay}: its rules are valid, and agree with each other"
@@ -53,7 +53,7 @@ def test_check_says_of_each_pack_its_days_hash_awards_and_what_nobody_read(capsy
 def check_file(capsys, tmp_path, *rules):
     """Return the warnings about a valid file."""
     (file := tmp_path / "own.toml").write_text(write_rules(*rules), "utf-8")
-    return [line for line in _told(capsys, "check", str(file)).splitlines() if line.startswith("! ")]
+    return [line for line in read_stdout(capsys, "check", str(file)).splitlines() if line.startswith("! ")]
 
 
 def test_check_names_the_awards_that_a_default_does_not_reach_and_why(capsys, tmp_path):
@@ -92,18 +92,18 @@ def test_check_does_not_warn_of_a_certificate_without_the_council(capsys, tmp_pa
 
 def test_check_prints_the_one_fault_with_file_key_and_what_is_allowed(capsys, rule_files):
     rule_files.change("packs/2024-01/pack.toml", 'value = "4/5"', 'value = "6/5"')
-    fault = _refused(capsys, "check", str(rule_files.home))
+    fault = read_refusal(capsys, "check", str(rule_files.home))
     assert fault.startswith(f"2024-01/pack.toml: award.{FLAG}.council_ballot.threshold.value: is")
     assert "Allowed: " in fault
     assert fault.count("\n") == 1
 
 
 def test_check_refuses_an_overlay_that_is_not_there(capsys):
-    assert "overlays/ha-noi.toml" in _refused(capsys, "check", "--overlay", "ha-noi")
+    assert "overlays/ha-noi.toml" in read_refusal(capsys, "check", "--overlay", "ha-noi")
 
 
 def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
-    told = _told(capsys, "list", "--overlay", "son-ha")
+    told = read_stdout(capsys, "list", "--overlay", "son-ha")
     for book in RulePacks.load(overlay="son-ha").packs():
         assert f"{book.pack_id}: " in told
         assert all(f"  {award.id}: {award.name_vi}; decided by" in told for award in book.awards)
@@ -113,7 +113,7 @@ def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
 
 
 def test_explain_tells_an_award_with_votes_at_n_and_the_source_of_each_thing(capsys):
-    told = _told(capsys, "explain", FLAG, "--pack", "2024-01")
+    told = read_stdout(capsys, "explain", FLAG, "--pack", "2024-01")
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh" in told.splitlines()[1]
     assert "(N = 10: 8; N = 15: 12; N = 17: 14)" in told
     assert "[Nghị định 98/2023/NĐ-CP Điều 30 khoản 7; chưa đối chiếu]" in told
@@ -136,37 +136,37 @@ def test_every_award_of_every_pack_can_be_explained(language, overlay):
 
 
 def test_explain_without_an_award_tells_what_holds_for_all_of_them(capsys):
-    told = _told(capsys, "explain", "--pack", "2024-01", "--lang", "en")
+    told = read_stdout(capsys, "explain", "--pack", "2024-01", "--lang", "en")
     assert "appraisal_limit_working_days: 20 working days" in told
     assert "council_ballot.quorum: at least 2/3 of all voting members vote" in told
     assert "ground." not in told
 
 
 def test_acts_tells_who_may_do_what_at_which_stage(capsys):
-    lines = _told(capsys, "acts", "nomination").splitlines()
+    lines = read_stdout(capsys, "acts", "nomination").splitlines()
     assert lines[0] == "nomination"
     place = lines.index("  refuse: standing_officer (with a reason)")
     assert lines[place + 1] == (
         "      at awaiting_council, awaiting_decision, awaiting_fresh_ballot, awaiting_opinions,"
         " awaiting_unit_decision, in_appraisal, returned → refused [standing:nomination:refused]"
     )
-    everything = _told(capsys, "acts")
+    everything = read_stdout(capsys, "acts")
     assert {"round", "sitting", "decision", "account"} <= {*everything.splitlines()}
-    assert "nomination, round" in _refused(capsys, "acts", "medal")
+    assert "nomination, round" in read_refusal(capsys, "acts", "medal")
 
 
 def test_explain_without_a_pack_takes_the_newest(capsys):
-    assert _told(capsys, "explain", FLAG).startswith("2026-10.7: ")
+    assert read_stdout(capsys, "explain", FLAG).startswith("2026-10.7: ")
 
 
 def test_an_award_or_a_pack_that_is_not_there_is_refused_with_those_that_are(capsys):
-    assert "advanced_worker" in _refused(capsys, "explain", "medal", "--pack", "2017-10")
-    assert "2017-10, 2024-01" in _refused(capsys, "explain", FLAG, "--pack", "2030-01")
-    assert "advanced_worker" in _refused(capsys, "diff", "2017-10", "2024-01", "--award", "medal")
+    assert "advanced_worker" in read_refusal(capsys, "explain", "medal", "--pack", "2017-10")
+    assert "2017-10, 2024-01" in read_refusal(capsys, "explain", FLAG, "--pack", "2030-01")
+    assert "advanced_worker" in read_refusal(capsys, "diff", "2017-10", "2024-01", "--award", "medal")
 
 
 def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
-    told = _told(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
+    told = read_stdout(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
     assert told.splitlines()[0] == f"+ award.{FLAG}.bloc_ballot.caps_yes"
     assert f"~ award.{FLAG}.bloc_ballot.threshold" in told
     assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in told
@@ -176,28 +176,28 @@ def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
 
 
 def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):
-    backwards = _told(capsys, "diff", "2024-01+son-ha", "2024-01", "--award", FLAG)
+    backwards = read_stdout(capsys, "diff", "2024-01+son-ha", "2024-01", "--award", FLAG)
     assert f"- award.{FLAG}.cut_off\n    - đến hết ngày 10/12" in backwards
-    later = _told(capsys, "diff", "2024-01", "2025-07", "--award", "cultural_village")
+    later = read_stdout(capsys, "diff", "2024-01", "2025-07", "--award", "cultural_village")
     assert later.startswith("~ award.cultural_village.decided_by\n    - Thủ trưởng cơ quan, đơn vị [Luật")
     assert "    + Chủ tịch UBND cấp xã [Nghị định 129/2025/NĐ-CP Điều 59; chưa đối chiếu]" in later
-    same = _told(capsys, "diff", "2024-01", "2024-01")
+    same = read_stdout(capsys, "diff", "2024-01", "2024-01")
     assert same == "0 provisions differ between 2024-01 and 2024-01.\n"
 
 
 def test_check_takes_a_provinces_file_and_fails_if_its_rules_conflict(capsys, tmp_path):
-    assert f"✓ {HUNG_YEN}: its rules are valid" in _told(capsys, "check", str(HUNG_YEN))
+    assert f"✓ {HUNG_YEN}: its rules are valid" in read_stdout(capsys, "check", str(HUNG_YEN))
     (early := tmp_path / "early.toml").write_text(HUNG_YEN.read_text("utf-8").replace("years_later = 1, ", ""), "utf-8")
     assert run(["rules", "check", str(early)]) == 1
     last = capsys.readouterr().out.splitlines()[-1]
     assert last.startswith(f"✗ award.{FLAG}.cut_off: ")
     assert "years_later = 1" in last
-    assert "cannot be read" in _refused(capsys, "check", str(tmp_path / "missing.toml"))
-    assert "ends in .toml" in _refused(capsys, "check", str(tmp_path / "rules.txt"))
+    assert "cannot be read" in read_refusal(capsys, "check", str(tmp_path / "missing.toml"))
+    assert "ends in .toml" in read_refusal(capsys, "check", str(tmp_path / "rules.txt"))
 
 
 def test_the_keys_of_a_real_file_are_all_explained(capsys):
-    printed = _told(capsys, "keys")
+    printed = read_stdout(capsys, "keys")
     explained = set(re.findall(r"\w+", " ".join(re.findall(r"^\| (`.+?`) \|", printed, re.MULTILINE))))
     assert set(re.findall(r"[{,] (\w+) = ", HUNG_YEN.read_text("utf-8"))) <= explained
     assert "| `per` | Who shares the places. Required. | one of `year`, `unit`, `bloc`," in printed

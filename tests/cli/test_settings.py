@@ -5,31 +5,31 @@ from dataclasses import FrozenInstanceError
 import pytest
 
 from suyton.settings import Settings, SettingsFault
-from tests.cli.environment import NEEDED
+from tests.cli.environment import REQUIRED_SETTINGS
 
 
-def fault_of(environment: dict[str, str]) -> str:
+def catch_settings_error(environment: dict[str, str]) -> str:
     with pytest.raises(SettingsFault) as caught:
         Settings.read(environment)
     return str(caught.value)
 
 
 def test_what_is_needed_is_enough():
-    settings = Settings.read(NEEDED)
+    settings = Settings.read(REQUIRED_SETTINGS)
     assert settings.temporal_namespace == "default"
     assert settings.cookie_secure
     assert settings.upload_limit_mb == 50
 
 
-@pytest.mark.parametrize("name", sorted(NEEDED))
+@pytest.mark.parametrize("name", sorted(REQUIRED_SETTINGS))
 def test_each_missing_setting_is_named(name):
-    without = {key: value for key, value in NEEDED.items() if key != name}
+    without = {key: value for key, value in REQUIRED_SETTINGS.items() if key != name}
     with pytest.raises(SettingsFault, match=f"{name} is missing"):
         Settings.read(without)
 
 
 def test_every_fault_is_told_at_once():
-    assert len(fault_of({"SUYTON_API_PORT": "eighty"}).splitlines()) == len(NEEDED) + 1
+    assert len(catch_settings_error({"SUYTON_API_PORT": "eighty"}).splitlines()) == len(REQUIRED_SETTINGS) + 1
 
 
 @pytest.mark.parametrize(
@@ -49,66 +49,72 @@ def test_every_fault_is_told_at_once():
     ],
 )
 def test_a_wrong_value_is_told_with_what_is_allowed(name, wrong, allowed):
-    told = fault_of(NEEDED | {name: wrong})
+    told = catch_settings_error(REQUIRED_SETTINGS | {name: wrong})
     assert name in told
     assert allowed in told
 
 
 def test_a_secret_in_a_wrong_setting_is_not_repeated():
     wrong = {"SUYTON_DATABASE_URL": "postgresql//suyton:hush@host/suyton"}
-    assert "hush" not in fault_of(NEEDED | wrong)
+    assert "hush" not in catch_settings_error(REQUIRED_SETTINGS | wrong)
 
 
 def test_a_misspelt_setting_is_told():
     with pytest.raises(SettingsFault, match="SUYTON_COOKIE_SECUR is not a setting"):
-        Settings.read(NEEDED | {"SUYTON_COOKIE_SECUR": "true"})
+        Settings.read(REQUIRED_SETTINGS | {"SUYTON_COOKIE_SECUR": "true"})
 
 
 def test_settings_do_not_change():
-    settings = Settings.read(NEEDED)
+    settings = Settings.read(REQUIRED_SETTINGS)
     with pytest.raises(FrozenInstanceError):
         settings.api_port = 1  # type: ignore[misc]
 
 
 def test_documents_lie_in_one_place_and_in_no_second():
     bucket = {"SUYTON_STORE_URL": "s3://suyton-papers"}
-    both = fault_of(NEEDED | bucket)
+    both = catch_settings_error(REQUIRED_SETTINGS | bucket)
     assert "SUYTON_STORE_DIR (documents) and SUYTON_STORE_URL (s3://suyton-papers)" in both
     with pytest.raises(SettingsFault, match="SUYTON_STORE_DIR is missing"):
-        Settings.read(NEEDED | {"SUYTON_STORE_DIR": ""})
-    assert Settings.read(NEEDED | bucket | {"SUYTON_STORE_DIR": ""}).store_dir is None
+        Settings.read(REQUIRED_SETTINGS | {"SUYTON_STORE_DIR": ""})
+    assert Settings.read(REQUIRED_SETTINGS | bucket | {"SUYTON_STORE_DIR": ""}).store_dir is None
 
 
 def test_a_certificate_is_named_with_its_key():
     with pytest.raises(SettingsFault, match="belong together"):
-        Settings.read(NEEDED | {"SUYTON_TEMPORAL_CERTIFICATE_FILE": __file__})
+        Settings.read(REQUIRED_SETTINGS | {"SUYTON_TEMPORAL_CERTIFICATE_FILE": __file__})
 
 
 @pytest.mark.parametrize("password", ["Thidua2026#x", "2026#x", "a?b", "a[b", "a/b", "mật", "m%E1%BA%ADt"])
 def test_an_smtp_password_that_cannot_be_sent_is_refused_with_advice_and_not_shown(password):
-    fault = fault_of(NEEDED | {"SUYTON_SMTP_URL": f"smtp://thidua:{password}@mail.example.vn:587"})
+    fault = catch_settings_error(
+        REQUIRED_SETTINGS | {"SUYTON_SMTP_URL": f"smtp://thidua:{password}@mail.example.vn:587"}
+    )
     assert ("%23 for #" in fault, password in fault) == (True, False)
 
 
 @pytest.mark.parametrize("url", ["", "smtp://relay:25", "smtps://a@example.vn:p@s:s%23@[::1]:465"])
 def test_an_smtp_url_that_works_is_accepted(url):
-    assert Settings.read(NEEDED | {"SUYTON_SMTP_URL": url}).smtp_url == url
+    assert Settings.read(REQUIRED_SETTINGS | {"SUYTON_SMTP_URL": url}).smtp_url == url
 
 
 @pytest.mark.parametrize(
     "sender", ["Ban Thi đua, Khen thưởng <thidua@example.vn>", "a@example.vn, b@example.vn", "Ban Thi đua", ""]
 )
 def test_the_sender_is_one_address_if_mail_is_sent(sender):
-    assert Settings.read(NEEDED | {"SUYTON_MAIL_FROM": sender}).mail_from == sender
-    assert "in double quotes" in fault_of(NEEDED | {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"})
+    assert Settings.read(REQUIRED_SETTINGS | {"SUYTON_MAIL_FROM": sender}).mail_from == sender
+    assert "in double quotes" in catch_settings_error(
+        REQUIRED_SETTINGS | {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
+    )
 
 
 @pytest.mark.parametrize("sender", ['"Ban Thi đua, Khen thưởng" <thidua@example.vn>', "TP. Bắc Kạn <a@example.vn>"])
 def test_the_sender_may_have_a_name(sender):
     given = {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
-    assert Settings.read(NEEDED | given).mail_from == sender
+    assert Settings.read(REQUIRED_SETTINGS | given).mail_from == sender
 
 
 @pytest.mark.parametrize("proxy", ["10.0.0.0/33", "10.0.0.7/24", "proxy.example.vn"])
 def test_a_trusted_proxy_that_no_address_can_match_is_refused(proxy):
-    assert "IP addresses or networks" in fault_of(NEEDED | {"SUYTON_TRUSTED_PROXIES": f"127.0.0.1, {proxy}"})
+    assert "IP addresses or networks" in catch_settings_error(
+        REQUIRED_SETTINGS | {"SUYTON_TRUSTED_PROXIES": f"127.0.0.1, {proxy}"}
+    )

@@ -10,7 +10,7 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.version import VERSION
 from tests.adapters.persistence import samples
-from tests.support.tampering import corrupt_page, tamper
+from tests.support.tampering import corrupt_page, tamper_with_database
 
 pytestmark = pytest.mark.slow
 
@@ -47,7 +47,7 @@ def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, 
 
 def test_what_does_not_hold_is_named(home, capsys):
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
-        tamper(database, "UPDATE rounds SET year = 2022")
+        tamper_with_database(database, "UPDATE rounds SET year = 2022")
     assert run(["verify", "--var", str(home)]) == 1
     assert capsys.readouterr().out.splitlines() == [
         "✗ round:2023.vhxh, entry 1: its subject's year is not what the state says",
@@ -64,7 +64,7 @@ def test_documents_must_be_there_to_be_looked_at(home, monkeypatch, capsys):
 @pytest.mark.parametrize("derived_by", ["", "1.0.1:1", f"{VERSION}:0"], ids=["inserted", "other version", "updated"])
 def test_a_column_that_another_version_derived_is_stale_and_migrating_mends_it(home, capsys, derived_by):
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
-        tamper(database, "UPDATE rounds SET search_text = 'other', derived_by = :by", by=derived_by)
+        tamper_with_database(database, "UPDATE rounds SET search_text = 'other', derived_by = :by", by=derived_by)
         assert run(["verify", "--var", str(home)]) == 0
         printed = capsys.readouterr()
         assert "All 1 chains are intact" in printed.out
@@ -96,5 +96,5 @@ def test_a_check_that_breaks_off_is_no_damage_and_hides_none(home, step, monkeyp
     assert run(["verify", "--var", str(home)]) == 2
     assert "RuntimeError: a defect" in capsys.readouterr().err
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
-        tamper(database, "UPDATE rounds SET year = 2022")
+        tamper_with_database(database, "UPDATE rounds SET year = 2022")
     assert run(["verify", "--var", str(home)]) == 1

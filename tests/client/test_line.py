@@ -38,7 +38,7 @@ DESCRIBED = {
 }
 
 
-class Answers:
+class ScriptedService:
     """A service that describes two operations, and answers them with these in turn."""
 
     def __init__(self, *answers: httpx.Response | type[httpx.TransportError]) -> None:
@@ -67,12 +67,14 @@ def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     return slept
 
 
-def later() -> httpx.Response:
+def build_retry_response() -> httpx.Response:
     return httpx.Response(503, headers={"retry-after": "2"})
 
 
 def test_an_act_keeps_its_key_until_there_is_an_answer():
-    answers = Answers(later(), httpx.ReadTimeout, httpx.ConnectError, httpx.Response(200, json={}))
+    answers = ScriptedService(
+        build_retry_response(), httpx.ReadTimeout, httpx.ConnectError, httpx.Response(200, json={})
+    )
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("2024.vhxh/a", reason="Nhầm")
     assert len({one.headers["idempotency-key"] for one in answers.asked}) == 1
@@ -83,7 +85,7 @@ def test_an_act_keeps_its_key_until_there_is_an_answer():
 
 
 def test_two_acts_have_two_keys():
-    answers = Answers(httpx.Response(200, json={}), httpx.Response(200, json={}))
+    answers = ScriptedService(httpx.Response(200, json={}), httpx.Response(200, json={}))
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason="Nhầm")
         suyton.nominations.withdraw("a", reason="Nhầm")
@@ -91,14 +93,14 @@ def test_two_acts_have_two_keys():
 
 
 def test_a_client_that_never_connected_fails_at_once():
-    answers = Answers(httpx.ConnectError)
+    answers = ScriptedService(httpx.ConnectError)
     with answers.suyton() as suyton, pytest.raises(NoAnswer, match=r"https://suyton\.test"):
         suyton.send("GET", "/me")
 
 
 def test_a_refusal_has_its_code_its_facts_and_its_sentence():
     problem = {"code": "wrong_stage", "detail": "Không phải lúc này.", "facts": {"act": "withdraw"}}
-    answers = Answers(httpx.Response(409, json=problem))
+    answers = ScriptedService(httpx.Response(409, json=problem))
     with answers.suyton() as suyton, pytest.raises(Refused) as refused:
         suyton.nominations.withdraw("a", reason="Nhầm")
     error = refused.value
@@ -114,19 +116,19 @@ def test_a_refusal_has_its_code_its_facts_and_its_sentence():
     ],
 )
 def test_a_call_that_cannot_be_right_is_not_sent(wrong, named):
-    answers = Answers()
+    answers = ScriptedService()
     with answers.suyton() as suyton, pytest.raises(TypeError, match=named):
         wrong(suyton)
     assert not answers.asked
 
 
 def test_an_unknown_group_is_reported_with_the_known_ones():
-    with Answers().suyton() as suyton, pytest.raises(AttributeError, match="nominations"):
+    with ScriptedService().suyton() as suyton, pytest.raises(AttributeError, match="nominations"):
         suyton.nominatoins  # noqa: B018
 
 
 def test_a_console_can_complete_groups_and_operations():
-    with Answers().suyton() as suyton:
+    with ScriptedService().suyton() as suyton:
         assert {"nominations", "close"} <= {*dir(suyton)}
         assert "withdraw" in dir(suyton.nominations)
 
@@ -142,14 +144,14 @@ def test_the_stubs_have_the_parameters_of_every_operation():
 
 
 def test_a_date_or_a_receipt_is_converted_at_any_depth():
-    answers, receipt = Answers(httpx.Response(200, json={})), {"chain": "round:r", "sequence": 1, "hash": ""}
+    answers, receipt = ScriptedService(httpx.Response(200, json={})), {"chain": "round:r", "sequence": 1, "hash": ""}
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason=[{"days": {date(2026, 1, 2)}, "round_id": receipt}])
     assert json.loads(answers.asked[0].content) == {"reason": [{"days": ["2026-01-02"], "round_id": "r"}]}
 
 
 def test_a_filter_that_is_none_is_not_sent():
-    answers = Answers(httpx.Response(200, json={"items": [], "next_cursor": ""}))
+    answers = ScriptedService(httpx.Response(200, json={"items": [], "next_cursor": ""}))
     with answers.suyton() as suyton:
         suyton.nominations.list(year=None)
     assert not answers.asked[0].url.params
@@ -157,14 +159,14 @@ def test_a_filter_that_is_none_is_not_sent():
 
 def test_a_list_is_gone_through_to_its_end():
     pages = [{"items": [1, 2], "next_cursor": "b"}, {"items": [3], "next_cursor": ""}]
-    answers = Answers(*(httpx.Response(200, json=page) for page in pages))
+    answers = ScriptedService(*(httpx.Response(200, json=page) for page in pages))
     with answers.suyton() as suyton:
         assert list(suyton.nominations.list(year=2024)) == [1, 2, 3]
     assert [dict(one.url.params) for one in answers.asked] == [{"year": "2024"}, {"year": "2024", "cursor": "b"}]
 
 
 def test_a_slow_first_attempt_does_not_use_up_the_time_for_retries(monkeypatch):
-    answers = Answers(later(), httpx.Response(200, json={}))
+    answers = ScriptedService(build_retry_response(), httpx.Response(200, json={}))
     clock = SimpleNamespace(monotonic=lambda: 40 * len(answers.asked), sleep=lambda seconds: None)
     monkeypatch.setattr("suyton.client.connection.time", clock)
     with answers.suyton() as suyton:
@@ -174,7 +176,7 @@ def test_a_slow_first_attempt_does_not_use_up_the_time_for_retries(monkeypatch):
 
 def test_a_read_is_sent_again_after_a_broken_connection():
     page = httpx.Response(200, json={"items": [{"id": "a"}], "next_cursor": ""})
-    with Answers(httpx.ReadError, httpx.ConnectError, page).suyton() as suyton:
+    with ScriptedService(httpx.ReadError, httpx.ConnectError, page).suyton() as suyton:
         assert list(suyton.nominations.list()) == [{"id": "a"}]
 
 
@@ -184,20 +186,22 @@ OUTAGES = pytest.mark.parametrize("outage", [httpx.ConnectError, httpx.Response(
 @OUTAGES
 def test_a_list_goes_on_after_a_restart_between_its_pages(outage):
     first, last = {"items": [1], "next_cursor": "b"}, {"items": [2], "next_cursor": ""}
-    with Answers(httpx.Response(200, json=first), outage, outage, httpx.Response(200, json=last)).suyton() as suyton:
+    with ScriptedService(
+        httpx.Response(200, json=first), outage, outage, httpx.Response(200, json=last)
+    ).suyton() as suyton:
         assert list(suyton.nominations.list()) == [1, 2]
 
 
 @OUTAGES
 def test_an_upload_goes_on_after_a_restart(outage):
-    with Answers(httpx.Response(200), outage, httpx.Response(201, json={"size": 1})).suyton() as suyton:
+    with ScriptedService(httpx.Response(200), outage, httpx.Response(201, json={"size": 1})).suyton() as suyton:
         suyton.send("GET", "/me")
         assert suyton.send("POST", "/documents", files={"file": ("a.txt", b"a")}) == {"size": 1}
 
 
 @OUTAGES
 def test_an_act_is_given_up_after_thirty_seconds_and_the_error_has_its_key(outage, pauses):
-    answers = Answers(*[outage] * 40)
+    answers = ScriptedService(*[outage] * 40)
     with answers.suyton() as suyton, pytest.raises((NoAnswer, Refused)) as failed:
         suyton.nominations.withdraw("a", reason="Nhầm")
     assert {one.headers["idempotency-key"] for one in answers.asked} == {failed.value.key}
@@ -206,7 +210,7 @@ def test_an_act_is_given_up_after_thirty_seconds_and_the_error_has_its_key(outag
 
 @pytest.mark.parametrize("outage", [httpx.ReadError, httpx.Response(502), httpx.Response(504)])
 def test_a_write_without_a_key_is_not_repeated_if_it_may_have_arrived(outage):
-    answers = Answers(httpx.Response(200), outage)
+    answers = ScriptedService(httpx.Response(200), outage)
     with answers.suyton() as suyton:
         suyton.send("GET", "/me")
         with pytest.raises((NoAnswer, Refused)):
@@ -216,7 +220,7 @@ def test_a_write_without_a_key_is_not_repeated_if_it_may_have_arrived(outage):
 
 @pytest.mark.parametrize("status", [502, 504])
 def test_a_sign_in_is_repeated_behind_a_proxy(status):
-    with Answers(httpx.Response(status), httpx.Response(201, json={"token": "st_2"})).suyton() as suyton:
+    with ScriptedService(httpx.Response(status), httpx.Response(201, json={"token": "st_2"})).suyton() as suyton:
         assert suyton.send("POST", "/tokens", json={}) == {"token": "st_2"}
 
 
@@ -226,6 +230,8 @@ def test_a_sign_in_is_repeated_behind_a_proxy(status):
 )
 def test_retry_after_is_followed_in_both_forms_within_the_time_for_retries(asked, pause, pauses):
     header = asked if isinstance(asked, str) else format_datetime(datetime.now(UTC) + asked, usegmt=True)
-    with Answers(httpx.Response(503, headers={"retry-after": header}), httpx.Response(200, json={})).suyton() as suyton:
+    with ScriptedService(
+        httpx.Response(503, headers={"retry-after": header}), httpx.Response(200, json={})
+    ).suyton() as suyton:
         suyton.nominations.withdraw("a", reason="Nhầm")
     assert pauses == [pause]

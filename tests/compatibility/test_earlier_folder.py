@@ -41,7 +41,7 @@ from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
-from tests.support.servers.processes import START_SECONDS, answers, processes, suyton
+from tests.support.servers.processes import START_SECONDS, build_suyton_command, processes, wait_for_answer
 
 FIRST_REVISION = "0027"
 DEMOS = {
@@ -167,14 +167,14 @@ def test_what_a_release_began_is_finished(version, home, tmp_path):
     port, open_runs, upgraded_at = find_free_port(), read_open_run_ids(home), datetime.now(UTC)
     assert f"nomination:{CASES_IN_COUNCIL[version][1]}" in open_runs
     with processes(tmp_path, {}) as started:
-        command = suyton("serve", "--var", str(home), "--port", str(port), "--no-story")
+        command = build_suyton_command("serve", "--var", str(home), "--port", str(port), "--no-story")
         restarted = RESTARTED_RUNS.get(version, open_runs)
         kept_runs = {case: run_id for case, run_id in open_runs.items() if case not in restarted}
         if version == KILLED_WHILE_UPGRADING:
             kept_runs = kill_upgrade_halfway(started, command, home, open_runs)
         serving = started.start("serve", command)
         url = f"http://127.0.0.1:{port}"
-        answers(f"{url}/health/ready", expected={"engine": "ok"})
+        wait_for_answer(f"{url}/health/ready", expected={"engine": "ok"})
         with staff_of(url, *DEMOS[version]) as staff:
             if version == "1.2.0":
                 wait_until_draft_has_all_its_nominations(staff)  # before any act

@@ -13,7 +13,7 @@ from tests.api.callers import KINDS, MERIT, format_days_ahead, read_problem, sig
 from tests.compatibility.released_code import build_release_environment, check_out_release
 from tests.provinces.province import YEAR, Province, get_id
 from tests.support.machine import running_machine
-from tests.support.servers.processes import START_SECONDS, answers, processes, suyton
+from tests.support.servers.processes import START_SECONDS, build_suyton_command, processes, wait_for_answer
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600)]
 
@@ -36,8 +36,8 @@ async def serve_release(folder, rules):
     (checkout / "suyton/adapters/rules/overlays/bac-kan.toml").write_text(rules, "utf-8")
     with processes(folder, build_release_environment(checkout)) as started:
         options = ("--var", str(folder / "var"), "--port", str(port), "--no-story")
-        serving = started.start("release", suyton("serve", *options))
-        answers(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
+        serving = started.start("release", build_suyton_command("serve", *options))
+        wait_for_answer(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
         async with connect(f"http://127.0.0.1:{port}") as province:
             yield province
         serving.send_signal(signal.SIGINT)

@@ -28,10 +28,10 @@ from suyton.ports import (
 )
 from suyton.ports.compatibility import with_current_names
 from tests.api.callers import sign_in_client
-from tests.domain.cases import decision
+from tests.domain.cases import build_decision
 from tests.fixtures.service import NO_SERVER, application, build_test_settings, demonstration
 from tests.support.papers.plain_papers import SECRET, PlainChecker, PlainSigner, certificate_of
-from tests.support.people import STANDING
+from tests.support.people import STANDING_OFFICER
 
 SIGNER = "pho-chu-tich"
 UNIT_ID = "ban-dan-toc"
@@ -130,7 +130,7 @@ async def test_the_service_signs_a_test_page_with_a_programs_own_adapters(
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True), paperwork=paperwork)
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as http:
         holder, path = await sign_in_client(http, SIGNER), f"/certificates/{certificate_of(SIGNER).fingerprint}"
-        assert (await holder.ask(f"{path}/test-page")).content == PAGE
+        assert (await holder.get(f"{path}/test-page")).content == PAGE
         assert (await holder.do(f"{path}/test", {"secret": SECRET}))["tag"] == "signer:certificate:tried"
 
 
@@ -177,7 +177,7 @@ def test_a_method_that_an_adapter_has_under_neither_name_is_reported_by_its_curr
 def test_the_records_of_units_are_read_under_the_released_name(sqlite_database):
     demonstration(sqlite_database)
     records = sqlite_database.subject_records
-    records.close_year(UNIT_ID, 2022, STANDING, "year", datetime.now(UTC))
+    records.close_year(UNIT_ID, 2022, STANDING_OFFICER, "year", datetime.now(UTC))
     assert records.records([UNIT_ID], with_people=False) == (records.record(UNIT_ID),)
 
 
@@ -196,5 +196,5 @@ def test_the_newest_archived_rulebook_is_found_under_the_released_name(sqlite_da
 
 
 def test_an_adapter_that_lacks_a_newer_method_behaves_as_in_its_release():
-    draft = decision()
+    draft = build_decision()
     assert with_current_names(object()).find_signer_name(draft) == draft.signer_name != ""

@@ -78,7 +78,7 @@ def test_a_council_count_of_an_earlier_release_keeps_its_bytes(file_format):
 @pytest.fixture
 def case_file(sqlite_database, tmp_path):
     """A case file with an entry of every kind that today's version writes."""
-    step = samples.proposed()
+    step = samples.build_proposal_step()
     tags = [key.removeprefix("tag.") for key in Wording.load().sentences["en"] if key.startswith("tag.")]
     for revision, tag in enumerate(tags, 1):
         entry = replace(step.entry, key=tag, tag=tag, attachments=())

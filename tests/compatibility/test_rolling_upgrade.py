@@ -32,7 +32,13 @@ from tests.compatibility.released_code import (
 from tests.fixtures.database import new_postgres_database
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
-from tests.support.servers.processes import START_SECONDS, answers, processes, suyton, temporal_server
+from tests.support.servers.processes import (
+    START_SECONDS,
+    build_suyton_command,
+    processes,
+    temporal_server,
+    wait_for_answer,
+)
 
 pytestmark = [pytest.mark.longest, needs_postgresql, pytest.mark.timeout(900)]
 
@@ -60,7 +66,7 @@ def released_users(url, environ):
 @contextmanager
 def assert_always_ready(url):
     """Ask for readiness before, twice a second during, and after the block; every answer must be ok."""
-    answers(f"{url}/health/ready", expected={"status": "ok"})
+    wait_for_answer(f"{url}/health/ready", expected={"status": "ok"})
     seen, is_over = [], threading.Event()
 
     def ask():
@@ -88,7 +94,7 @@ def assert_always_ready(url):
 def replace_process(service, name):
     service.send(name, signal.SIGTERM)
     service.await_death(name, START_SECONDS)
-    service.start(name, suyton(name))
+    service.start(name, build_suyton_command(name))
 
 
 def wait_for_second_worker(service):
@@ -152,10 +158,10 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_
             service.start("temporal", temporal_server(temporal_port, tmp_path / "temporal.db"))
             play("install")
             if version != "1.0.0":
-                migrating = service.start("migrate", suyton("migrate"), released)
+                migrating = service.start("migrate", build_suyton_command("migrate"), released)
                 assert migrating.wait(START_SECONDS) == 0, service.log("migrate")
             for name in ("worker", "api"):
-                service.start(name, suyton(name), released)
+                service.start(name, build_suyton_command(name), released)
 
             with assert_always_ready(url):
                 assert httpx.get(f"{url}/health/ready").json().get("version") == reported_version

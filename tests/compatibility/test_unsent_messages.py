@@ -17,12 +17,12 @@ from suyton.domain.unsent_messages import (
     list_unsent_acts_of_sitting,
     list_unsent_withdrawals,
 )
-from tests.domain.ballot.counted_cases import ITEM, ROUND, RULES, of_one
-from tests.domain.cases import NOW, award_rule, build_nomination, build_rulebook, decision, sitting
+from tests.domain.ballot.counted_cases import ITEM, ROUND, RULES, build_one_line_tally
+from tests.domain.cases import NOW, build_award_rule, build_decision, build_nomination, build_rulebook, build_sitting
 
 S = NominationStage
 VOTING = replace(ROUND, stage=RoundStage.BALLOTING, slate=(ITEM,), tally=None)
-COUNTED = replace(ROUND, slate=(ITEM,), tally=of_one(LineResult.CARRIED))
+COUNTED = replace(ROUND, slate=(ITEM,), tally=build_one_line_tally(LineResult.CARRIED))
 TAKEN_OFF = (Withdrawal(ITEM, NOW),)
 FRESH = SimpleNamespace(is_fresh=True, slate=(replace(ITEM, nomination_id="other"),), void="")
 
@@ -60,7 +60,7 @@ def test_a_candidate_that_has_acted_since_and_is_not_on_the_ballot_is_taken_off_
 
 
 def test_only_an_award_for_the_leading_unit_ends_the_others():
-    rules = build_rulebook(replace(award_rule(), candidates=CandidateRule.TOP_SCORER))
+    rules = build_rulebook(replace(build_award_rule(), candidates=CandidateRule.TOP_SCORER))
     case = replace(build_nomination(S.IN_BLOC), id="other", unit_id="not-leading")
     assert names(list_unsent_acts_of_round(VOTING, [case], (), rules)) == ["not_acclaim"]
     assert names(list_unsent_acts_of_round(VOTING, [case], (), RULES)) == []
@@ -68,12 +68,12 @@ def test_only_an_award_for_the_leading_unit_ends_the_others():
 
 def test_an_item_that_was_added_and_undone_is_placed_and_released():
     acts = list_unsent_acts_of_sitting(
-        sitting(SittingStage.CONVENED), [replace(build_nomination(S.AWAITING_COUNCIL), id="x")]
+        build_sitting(SittingStage.CONVENED), [replace(build_nomination(S.AWAITING_COUNCIL), id="x")]
     )
     assert names(acts) == ["place_on_agenda", "take_off_agenda"]
 
 
 def test_a_name_that_was_struck_out_for_a_lost_withdrawal_is_released():
-    draft, case = decision(DecisionStage.IN_SIGNING), build_nomination(S.IN_SIGNING)
+    draft, case = build_decision(DecisionStage.IN_SIGNING), build_nomination(S.IN_SIGNING)
     struck = replace(draft.recipients[0], nomination_id=case.id, struck="Rút")
     assert names(list_unsent_acts_of_decision(replace(draft, recipients=(struck,)), [case]))[-1] == "send_back"

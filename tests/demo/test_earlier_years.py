@@ -7,7 +7,7 @@ from suyton.cli.serve import migrate_and_seed_database
 from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client
 from tests.fixtures.service import build_test_settings
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -27,7 +27,7 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     assert {one.unit_id for one in due if one.subject_id != one.unit_id} == set(units)
     assert 2 * sum(one.subject_id == one.unit_id for one in due) > len(units)
 
-    async with visit(await build_app(database, tmp_path)) as client:
+    async with open_http_client(await build_app(database, tmp_path)) as client:
         office = await sign_in_client(client, "so-noi-vu")
         with store.open(imported.case.file.sha256) as stored:
             file = (await office.upload("a.csv", "history_list", stored.read())).json()

@@ -317,7 +317,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
         history = await (await users.get("kiem-toan")).read_list(f"{path}/history")
         assert history[0]["entry"]["tag"].endswith(first_tag)
     for path in (round_, sitting):
-        assert (await (await users.get("so-y-te")).ask(f"{path}/history")).status_code == 404
+        assert (await (await users.get("so-y-te")).get(f"{path}/history")).status_code == 404
 
 
 @needs_curl

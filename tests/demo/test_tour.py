@@ -12,7 +12,7 @@ from suyton.cli.serve import describe_demonstration
 from tests.demo.api_route import Users
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.support.papers.plain_papers import SECRET
 
 pytestmark = [
@@ -62,11 +62,11 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
 
     _, page = await press_twice(tourist, 1)
     form = page.form("propose")
-    sent = await tourist.post(form.action, data=without_papers(form.untouched))
+    sent = await tourist.post(form.action, data=drop_file_fields(form.untouched))
     case = sent.url.path
     assert case.startswith("/nominations/")
     assert list_tour_buttons(read_page(sent.text)) == [FIRST_TOUR]
-    assert (await (await users.get("ban-du-an-1")).ask("/tasks")).json()["items"] == [], "the unit has scored already"
+    assert (await (await users.get("ban-du-an-1")).get("/tasks")).json()["items"] == [], "the unit has scored already"
 
     ballot, _ = await press_twice(tourist, 2)
     await act("ban-du-an-2", f"{ballot.partition('#')[0]}/papers", no)
@@ -97,5 +97,5 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     assert (other.url.path, list_tour_buttons(read_page(other.text))) == ("/statistics", []), (
         "another role leaves the tour"
     )
-    rounds = (await (await users.get("so-noi-vu")).ask("/rounds")).json()["items"]
+    rounds = (await (await users.get("so-noi-vu")).get("/rounds")).json()["items"]
     assert {one["bloc_id"] for one in rounds} == {"du-an-1", "du-an-2"}, "the examples' blocs stay free"

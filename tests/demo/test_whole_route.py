@@ -15,7 +15,7 @@ from tests.demo.api_route import Users
 from tests.fixtures.province import get_this_year
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
@@ -88,7 +88,7 @@ async def submit(http, login, url, act, files=None, **typed):
     """Send a page's form as a browser does, confirm it if asked to, and return the path that it leads to."""
     await sign_in(http, login)
     form = (await open_page(http, url)).form(act)
-    answer = await http.post(form.action, data=without_papers(form.untouched | typed), files=files)
+    answer = await http.post(form.action, data=drop_file_fields(form.untouched | typed), files=files)
     if answer.status_code == 200:
         review = read_page(answer.text).form(act)
         answer = await http.post(review.action, data=review.untouched | {"secret": SECRET})

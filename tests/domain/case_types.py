@@ -51,8 +51,8 @@ class CaseType(NamedTuple):
 
 AT_NOMINATION = nomination.build_role_scopes(cases.build_nomination(), cases.AGENCY)
 AT_ROUND = bloc_round.build_role_scopes(cases.build_round(), UNIT)
-AT_DECISION = decision.build_role_scopes(cases.decision())
-AT_ASSIGNMENT = assignment.build_role_scopes(cases.assignment(), "so-noi-vu")
+AT_DECISION = decision.build_role_scopes(cases.build_decision())
+AT_ASSIGNMENT = assignment.build_role_scopes(cases.build_assignment(), "so-noi-vu")
 AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())
 AT_RECORD = fact_keeping.build_role_scopes(cases.subject())
 ADMINISTRATION = {Role.ADMINISTRATOR: cases.PROVINCE}
@@ -62,7 +62,7 @@ BODY_AND_UNIT = {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT}
 CASE_TYPES = {
     "nomination": CaseType(nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION),
     "round": CaseType(round_procedure.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
-    "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.sitting())),
+    "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.build_sitting())),
     "decision": CaseType(decision_procedure.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
     "assignment": CaseType(assignment.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
     "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),

@@ -95,7 +95,7 @@ def build_ballot_rule(
     return BallotRule(threshold, quorum, secret=True, quota=quota, citation=SOURCE, tie=tie)
 
 
-def award_rule(
+def build_award_rule(
     award_id: str = FLAG,
     candidates: CandidateRule = CandidateRule.ANY_MEMBER,
     bloc: BallotRule | None = None,
@@ -120,7 +120,7 @@ def build_rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Ruleb
         pack_id="test-pack",
         pack_sha256="0" * 64,
         chosen_because="the test says so",
-        awards=awards or (award_rule(FLAG, CandidateRule.TOP_SCORER), award_rule(MERIT)),
+        awards=awards or (build_award_rule(FLAG, CandidateRule.TOP_SCORER), build_award_rule(MERIT)),
         score_maximum=Limit(100, SOURCE),
         appraisal_limit_working_days=limit,
         supplement_limit_working_days=limit,
@@ -136,12 +136,12 @@ def build_nomination(stage: NominationStage = NominationStage.NEW) -> Nomination
     return replace(blank, stage=stage, council_id=COUNCIL, returned_from=returned_from)
 
 
-def proposed() -> tuple[Nomination, ...]:
+def build_nominations_in_bloc() -> tuple[Nomination, ...]:
     """One that lies before the bloc and may stand whatever its score."""
     return (replace(build_nomination(NominationStage.IN_BLOC), award_id=MERIT),)
 
 
-def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -> ScoreLine:
+def build_score_line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -> ScoreLine:
     def number(text: str) -> Decimal | None:
         return Decimal(text) if text else None
 
@@ -153,7 +153,7 @@ def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -
 def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
     year = BlocYear(BLOC, 2023, LEADER_UNIT, DEPUTY_UNIT, UNITS)
     blank = blank_round(year, NOW - DAY, bloc_name="Culture and Society", **PACK)
-    scores = scores or tuple(map(line, UNITS))
+    scores = scores or tuple(map(build_score_line, UNITS))
     return replace(blank, stage=stage, scores=scores, scores_due_at=NOW + 5 * DAY)
 
 
@@ -161,7 +161,7 @@ def candidate(name: str = UNIT, award_id: str = FLAG) -> Candidate:
     return Candidate(f"n.{name}.{award_id}", name, f"Unit {name}", award_id)
 
 
-def ballot(
+def build_ballot(
     slate: tuple[Candidate, ...],
     *,
     electorate: int,
@@ -194,11 +194,11 @@ def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()
     return tally_ballot(box, papers, ranking)
 
 
-def member(number: int) -> Actor:
+def build_council_member(number: int) -> Actor:
     return build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number:02}")
 
 
-def sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
+def build_sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
     held = tuple(Seat(f"uy-vien-{n:02}", f"Member {n}", "member") for n in range(1, seats + 1))
     return blank_sitting(
         "s-1",
@@ -212,7 +212,7 @@ def sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
     )
 
 
-def decision(stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN) -> Decision:
+def build_decision(stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN) -> Decision:
     return blank_decision(
         "d-1",
         FLAG,
@@ -226,7 +226,7 @@ def decision(stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_
     )
 
 
-def assignment(
+def build_assignment(
     signer_id: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}",
     province_id: str = PROVINCE,
     since: datetime = NOW - DAY,

@@ -59,10 +59,10 @@ def ground(
     return Ground(ground_id, ground_id, ground_id, source(f"Art. {ground_id}"), kinds, subjects, conditions)
 
 
-def badge(
+def build_badge_rule(
     *requirements: Condition, grounds: tuple[Ground, ...] = (), subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE)
 ) -> AwardRule:
-    return replace(cases.award_rule(BADGE), subjects=subjects, requirements=requirements, grounds=grounds)
+    return replace(cases.build_award_rule(BADGE), subjects=subjects, requirements=requirements, grounds=grounds)
 
 
 def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> Rulebook:
@@ -75,7 +75,7 @@ def build_record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts:
     return replace(made, **facts)  # type: ignore[arg-type]
 
 
-def rated(**levels: RatingLevel) -> tuple[Rating, ...]:
+def build_ratings(**levels: RatingLevel) -> tuple[Rating, ...]:
     """Such as ``rated(y2023=EXCELLENT)``."""
     return tuple(Rating(int(year[1:]), level) for year, level in levels.items())
 
@@ -84,21 +84,21 @@ def titles(*years: int, kind: CommendationKind = MERIT) -> tuple[Honour, ...]:
     return tuple(Honour(TITLE, year, kind) for year in years)
 
 
-def initiative(name: str, scope: str = "grassroots", year: int = YEAR) -> Initiative:
+def build_initiative(name: str, scope: str = "grassroots", year: int = YEAR) -> Initiative:
     return Initiative(name, name, scope, date(year, 6, 1))
 
 
-def claim(**terms: object) -> Claim:
+def build_claim(**terms: object) -> Claim:
     return replace(Claim(BADGE, YEAR), **terms)  # type: ignore[arg-type]
 
 
 def judge_claim(
     award: AwardRule, given: SubjectRecord, claimed: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
 ) -> Verdict:
-    return judge_eligibility(given, claimed or claim(), rules(award, general))
+    return judge_eligibility(given, claimed or build_claim(), rules(award, general))
 
 
-def one(found: Verdict, rule_id: str) -> Finding:
+def get_finding(found: Verdict, rule_id: str) -> Finding:
     """The single finding of a rule."""
     (finding,) = [finding for finding in found.findings if finding.rule_id == rule_id]
     return finding

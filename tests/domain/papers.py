@@ -15,7 +15,7 @@ PREPARED_FILE, SIGNED_FILE = build_document("prepared", "a"), build_document("si
 NUMBERED_FILE, SEALED_FILE = build_document("numbered", "c"), build_document("sealed", "d")
 
 
-def prepared(
+def prepare_decision(
     decision: Decision, by: Actor, assignment: Assignment | None, names: Sequence[Recipient] = ()
 ) -> Step[Decision]:
     """Render the paper in its signer's capacity, with its own names unless others are given."""
@@ -25,7 +25,7 @@ def prepared(
     return apply_request(decision, Prepare(by, DrawnPaper(draft, names or decision.recipients, PREPARED_FILE)))
 
 
-def signed(
+def sign_decision(
     ready: Decision, by: Actor, assignment: Assignment | None, file: DocumentReference | None = SIGNED_FILE
 ) -> Step[Decision]:
     """Sign under the stored assignment."""

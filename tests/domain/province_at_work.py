@@ -79,8 +79,8 @@ from tests.domain.cases import (
     OTHER_UNIT,
     SOURCE,
     UNIT,
-    award_rule,
     build_actor,
+    build_award_rule,
     build_document,
     build_nomination,
     build_rulebook,
@@ -287,7 +287,7 @@ class ProvinceAtWork:
         listed = self.those_at(S.AWAITING_COUNCIL)
         body = (listed[0].review_body if listed else None) or Station.COUNCIL
         new = replace(
-            samples.sitting(),
+            samples.build_sitting(),
             id=f"s-{len(self.sittings)}",
             agenda=tuple(map(drafting.build_ballot_candidate, listed)),
             body=body,
@@ -329,7 +329,7 @@ class ProvinceAtWork:
 
     def draft(self) -> None:
         listed = self.those_at(S.AWAITING_DECISION)
-        new = replace(samples.decision(), id=f"d-{len(self.decisions)}", recipients=build_recipients(listed))
+        new = replace(samples.build_decision(), id=f"d-{len(self.decisions)}", recipients=build_recipients(listed))
         if listed:
             kind, award = drafting.choose_grant_or_forward(listed), listed[0].award_id
             new = replace(new, kind=kind, award_id=award)
@@ -344,7 +344,7 @@ class ProvinceAtWork:
         names = {one.id: f"Tên {self.acts}" for one in listed if kind is DecisionKind.CORRECT}
         posts = {name: CorrectedDetails(post=f"Chức vụ {self.acts}") for name in names}
         new = replace(
-            samples.decision(),
+            samples.build_decision(),
             id=f"d-{len(self.decisions)}",
             award_id=grant.award_id,
             recipients=drafting.build_change_recipients(grant, listed, names, posts),
@@ -389,7 +389,7 @@ class ProvinceAtWork:
 
     def sign(self, decision: Decision) -> None:
         self.deliver_all_signals()  # as the workflow waits until every name lies in the draft
-        decision, for_him = self._as_rendered(self.decisions[decision.id]), samples.assignment(until=None)
+        decision, for_him = self._as_rendered(self.decisions[decision.id]), samples.build_assignment(until=None)
         self._check_change(decision)
         rendered = DrawnPaper(
             issue.with_signing_capacity(decision, for_him, self.act(SIGNER)),
@@ -421,7 +421,7 @@ class ProvinceAtWork:
         """The clerk enters the last print as signed by hand."""
         self.deliver_all_signals()  # as the workflow waits until every name lies in the draft
         draft = self._as_rendered(self.decisions[draft.id])
-        assignment = samples.assignment(until=None)
+        assignment = samples.build_assignment(until=None)
         self._check_change(draft)
         if draft.id not in self.printed:
             self.print_draft(draft)
@@ -432,7 +432,7 @@ class ProvinceAtWork:
 
     def correct_entry(self, issued: Decision) -> None:
         """Give a paper entry another number."""
-        assignment = samples.assignment(until=None)
+        assignment = samples.build_assignment(until=None)
         day, why = issued.dated_on, "Gõ nhầm"
         entry = CorrectEntry(CLERK, self.acts, day, assignment=assignment, reason=why)
         self.queue_signals(of_decision.list_acts_on_renumbering(self._decide(issued, entry)))
@@ -575,7 +575,7 @@ def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> Provin
     cut_off = CutOff(12, 1, 0, SOURCE) if late else None
     routes = (Route(CommendationKind.MERIT, route, SOURCE),)
     rules: Rulebook = replace(
-        build_rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
+        build_rulebook(replace(build_award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
     )
     in_bloc = route[0] is Station.BLOC
     cases = [

@@ -29,7 +29,7 @@ TABLE = ScoreTable(
 FULL = {"I.1": "60", "I.2": "20.5", "II.1": "19.5"}
 
 
-def sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
+def build_sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """Build a sheet with these points, and evidence wherever it could be required."""
     reason_by_code = reasons or {}
     return tuple(
@@ -38,9 +38,11 @@ def sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = 
     )
 
 
-def completed(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
+def build_complete_sheet(
+    points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None
+) -> tuple[SheetLine, ...]:
     """The sheet with a line for every criterion of the table."""
-    return validate_and_fill_sheet(TABLE, sheet(points, reasons))
+    return validate_and_fill_sheet(TABLE, build_sheet(points, reasons))
 
 
 def total_of(lines: Iterable[SheetLine], table: ScoreTable = TABLE) -> Decimal:

@@ -5,15 +5,15 @@ from dataclasses import replace
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.procedure import SittingStage
-from tests.domain.cases import build_actor, member, sitting
+from tests.domain.cases import build_actor, build_council_member, build_sitting
 
 
-def members(count: int) -> tuple[str, ...]:
+def list_member_ids(count: int) -> tuple[str, ...]:
     """The accounts of those who have the first seats."""
-    return tuple(member(number).account_id for number in range(1, count + 1))
+    return tuple(build_council_member(number).account_id for number in range(1, count + 1))
 
 
 SECRETARY = build_actor(Role.COUNCIL_SECRETARY)
-CONVENED = sitting(SittingStage.CONVENED)
-VOTING = replace(sitting(SittingStage.VOTING), present=members(12))
+CONVENED = build_sitting(SittingStage.CONVENED)
+VOTING = replace(build_sitting(SittingStage.VOTING), present=list_member_ids(12))
 EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}

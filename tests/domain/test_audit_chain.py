@@ -22,7 +22,7 @@ from tests.domain.cases import HOUR, NOW, build_document
 CHAIN = "nomination:n1"
 
 
-def entry(number: int) -> Entry:
+def build_entry(number: int) -> Entry:
     return Entry(
         chain=CHAIN,
         key=f"key-{number}",
@@ -42,24 +42,24 @@ def entry(number: int) -> Entry:
     )
 
 
-def chain_of(length: int) -> list[SealedEntry]:
+def build_chain(length: int) -> list[SealedEntry]:
     hashed: list[SealedEntry] = []
     previous = GENESIS_HASH
     for place in range(1, length + 1):
-        line = with_personal_data_hash(entry(place), "5a17")
+        line = with_personal_data_hash(build_entry(place), "5a17")
         hashed.append(SealedEntry(place, previous, compute_entry_hash(previous, place, line), line))
         previous = hashed[-1].hash
     return hashed
 
 
-def broken_at(links: list[SealedEntry]) -> int | None:
+def find_broken_sequence(links: list[SealedEntry]) -> int | None:
     found = find_first_broken_link(CHAIN, links)
     return None if found is None else found.sequence
 
 
 def test_an_untouched_chain_holds():
-    assert broken_at([]) is None
-    assert broken_at(chain_of(5)) is None
+    assert find_broken_sequence([]) is None
+    assert find_broken_sequence(build_chain(5)) is None
 
 
 def emptied(hashed: SealedEntry) -> SealedEntry:
@@ -68,14 +68,14 @@ def emptied(hashed: SealedEntry) -> SealedEntry:
 
 
 def test_personal_data_can_be_erased_and_the_chain_verifies_if_an_act_records_it():
-    links = chain_of(3)
-    last = with_personal_data_hash(replace(entry(4), tag=DOSSIER_DESTROYED_TAG), "0f")
+    links = build_chain(3)
+    last = with_personal_data_hash(replace(build_entry(4), tag=DOSSIER_DESTROYED_TAG), "0f")
     act = SealedEntry(4, links[-1].hash, compute_entry_hash(links[-1].hash, 4, last), last)
-    assert broken_at([*map(emptied, links), act]) is None
-    assert broken_at([*links[:1], *map(emptied, links[1:])]) == 2
-    assert broken_at([*links, emptied(act)]) is None
+    assert find_broken_sequence([*map(emptied, links), act]) is None
+    assert find_broken_sequence([*links[:1], *map(emptied, links[1:])]) == 2
+    assert find_broken_sequence([*links, emptied(act)]) is None
     half = replace(emptied(links[1]), entry=replace(links[1].entry, salt=""))
-    assert broken_at([links[0], half, links[2], act]) == 2
+    assert find_broken_sequence([links[0], half, links[2], act]) == 2
 
 
 CHANGED: dict[str, Callable[[Entry], Entry]] = {
@@ -106,65 +106,65 @@ def test_every_field_of_an_entry_is_tried_below():
 @pytest.mark.parametrize("field", CHANGED)
 @pytest.mark.parametrize("place", [1, 3, 5])
 def test_a_change_of_any_field_is_found_at_its_place(field, place):
-    links = chain_of(5)
+    links = build_chain(5)
     old = links[place - 1].entry
     forged = CHANGED[field](old)
     links[place - 1] = replace(links[place - 1], entry=forged)
-    assert broken_at(links) == place
+    assert find_broken_sequence(links) == place
 
 
 @pytest.mark.parametrize("field", [field for field in CHANGED if field != "told_sum"])
 def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field):
-    links = chain_of(5)
+    links = build_chain(5)
     old = links[1]
     changed = CHANGED[field](old.entry)
     forged = with_personal_data_hash(changed, changed.salt)
     links[1] = SealedEntry(2, old.previous_hash, compute_entry_hash(old.previous_hash, 2, forged), forged)
-    assert broken_at(links) == (2 if field == "chain" else 3)
+    assert find_broken_sequence(links) == (2 if field == "chain" else 3)
 
 
 @given(st.integers(2, 8), st.data())
 def test_an_entry_taken_out_shows_at_the_gap(length, data):
-    links = chain_of(length)
+    links = build_chain(length)
     place = data.draw(st.integers(1, length - 1))
     del links[place - 1]
-    assert broken_at(links) == place
+    assert find_broken_sequence(links) == place
 
 
 @given(st.integers(2, 8), st.data())
 def test_two_entries_swapped_show_at_the_first_of_them(length, data):
-    links = chain_of(length)
+    links = build_chain(length)
     one, other = sorted(data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True)))
     links[one], links[other] = links[other], links[one]
-    assert broken_at(links) == one + 1
+    assert find_broken_sequence(links) == one + 1
 
 
 def test_two_entries_swapped_and_renumbered_show_too():
-    links = chain_of(4)
+    links = build_chain(4)
     links[1], links[2] = replace(links[2], sequence=2), replace(links[1], sequence=3)
-    assert broken_at(links) == 2
+    assert find_broken_sequence(links) == 2
 
 
 def test_a_whole_chain_cannot_be_passed_off_as_anothers():
-    found = find_first_broken_link("nomination:n9", chain_of(3))
+    found = find_first_broken_link("nomination:n9", build_chain(3))
     assert found is not None
     assert (found.sequence, found.fault) == (1, f"it belongs to {CHAIN}")
 
 
 def test_the_same_instant_in_another_zone_hashes_the_same():
-    here = entry(1)
+    here = build_entry(1)
     there = replace(here, at=here.at.astimezone(timezone(timedelta(hours=7))))
     assert compute_entry_hash(GENESIS_HASH, 1, here) == compute_entry_hash(GENESIS_HASH, 1, there)
 
 
 def test_a_time_without_a_zone_is_not_hashed():
     with pytest.raises(ValueError, match="no zone"):
-        compute_entry_hash(GENESIS_HASH, 1, replace(entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
+        compute_entry_hash(GENESIS_HASH, 1, replace(build_entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
 
 
 def test_fields_cannot_be_shifted_into_one_another():
-    one = replace(entry(1), account_id="ab", account_name="c")
-    other = replace(entry(1), account_id="a", account_name="bc")
+    one = replace(build_entry(1), account_id="ab", account_name="c")
+    other = replace(build_entry(1), account_id="a", account_name="bc")
     assert compute_entry_hash(GENESIS_HASH, 1, one) != compute_entry_hash(GENESIS_HASH, 1, other)
 
 
@@ -178,7 +178,7 @@ def test_fields_cannot_be_shifted_into_one_another():
     ids=["place", "link", "seal"],
 )
 def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault):
-    links = chain_of(3)
+    links = build_chain(3)
     links[1] = replace(links[1], **forged)
     found = find_first_broken_link(CHAIN, links)
     assert found is not None
@@ -186,10 +186,10 @@ def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault)
 
 
 def test_the_place_is_part_of_the_seal():
-    assert compute_entry_hash(GENESIS_HASH, 1, entry(1)) != compute_entry_hash(GENESIS_HASH, 2, entry(1))
+    assert compute_entry_hash(GENESIS_HASH, 1, build_entry(1)) != compute_entry_hash(GENESIS_HASH, 2, build_entry(1))
 
 
 def test_an_entry_from_before_content_hashes_keeps_its_chain_hash():
-    assert compute_entry_hash(GENESIS_HASH, 1, replace(entry(1), state_sum="")) == (
+    assert compute_entry_hash(GENESIS_HASH, 1, replace(build_entry(1), state_sum="")) == (
         "3b25fbe8df160039ff606b98118da87ba3ecad300e098f1850abd38bcdbd6400"
     )

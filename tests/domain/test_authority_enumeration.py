@@ -17,11 +17,11 @@ from tests.domain import cases
 from tests.domain.authority_table import TABLES
 from tests.domain.case_types import CASE_TYPES
 from tests.domain.cases import DAY, NOW, SCOPE_OF, UNIT, build_actor
-from tests.support.rows import each_of
+from tests.support.rows import check_each_row
 
 PEOPLE = tuple(role for role in Role if role is not Role.PROCESS)
-each_noun = each_of({noun: (noun,) for noun in CASE_TYPES})
-each_role_at_each_noun = each_of({f"{noun}, {role}": (noun, role) for noun in CASE_TYPES for role in Role})
+each_noun = check_each_row({noun: (noun,) for noun in CASE_TYPES})
+each_role_at_each_noun = check_each_row({f"{noun}, {role}": (noun, role) for noun in CASE_TYPES for role in Role})
 
 
 def holder(role: Role) -> Actor:
@@ -95,7 +95,7 @@ WITHOUT_POWER = {
 
 
 @pytest.mark.slow
-@each_of(
+@check_each_row(
     {f"{noun}, {kind}, {role}": (noun, kind, role) for noun, kind, role in product(CASE_TYPES, WITHOUT_POWER, PEOPLE)}
 )
 def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, role):

@@ -21,13 +21,13 @@ from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording
-from tests.domain.ballot.counted_cases import ITEM, LISTED, ROUND, RULES, SITTING, S, of_one
+from tests.domain.ballot.counted_cases import ITEM, LISTED, ROUND, RULES, SITTING, S, build_one_line_tally
 from tests.domain.cases import (
     NOW,
     build_act,
+    build_decision,
     build_nomination,
-    decision,
-    sitting,
+    build_sitting,
 )
 
 WORDING = Wording.load()
@@ -60,7 +60,7 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
     ],
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = round_outcomes.list_acts_on_count(ROUND, of_one(result))
+    words = round_outcomes.list_acts_on_count(ROUND, build_one_line_tally(result))
     check_named(apply_only_signal(build_nomination(S.IN_BALLOT), words), outcome, stage)
 
 
@@ -74,12 +74,12 @@ def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ],
 )
 def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = sitting_outcomes.list_acts_on_count(SITTING, of_one(result))
+    words = sitting_outcomes.list_acts_on_count(SITTING, build_one_line_tally(result))
     check_named(apply_only_signal(LISTED, words), outcome, stage)
 
 
 def test_carried_after_a_tie_is_no_longer_called_tied():
-    carried = of_one(LineResult.CARRIED)
+    carried = build_one_line_tally(LineResult.CARRIED)
     tied = replace(build_nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
     assert apply_only_signal(tied, round_outcomes.list_acts_on_count(ROUND, carried)).state.outcome == ""
     tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
@@ -107,19 +107,21 @@ def test_who_is_held_when_the_bloc_reports_is_notified():
 )
 def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
     """It may have missed the count's signals, or be in appraisal while the bloc reports a fresh ballot."""
-    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=of_one(LineResult.CARRIED)), [winner])
+    ((_, sent),) = round_outcomes.list_acts_on_report(
+        replace(ROUND, tally=build_one_line_tally(LineResult.CARRIED)), [winner]
+    )
     assert sent.act == "report"
 
 
 def test_a_loser_that_missed_the_count_ends_with_its_result():
-    counted, loser = replace(ROUND, tally=of_one(LineResult.OVER_QUOTA)), build_nomination(S.IN_BLOC)
+    counted, loser = replace(ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA)), build_nomination(S.IN_BLOC)
     signals = round_outcomes.list_acts_on_report(counted, [loser])
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
 def test_a_sitting_put_off_is_signalled_each_time(reason):
-    once = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
+    once = replace(build_sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
     ((name, first),) = sitting_outcomes.list_acts_on_postponement(once, reason)
     ((_, second),) = sitting_outcomes.list_acts_on_postponement(replace(once, times_postponed=2), reason)
     assert first.key != second.key
@@ -137,7 +139,7 @@ def test_a_sitting_put_off_is_signalled_each_time(reason):
 def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, stage):
     cause = HoldCause.PRESS if way is Aside.HELD else None
     aside = [SetAside(ITEM, way, "Chưa rõ", NOW, cause)]
-    step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(sitting(SittingStage.VOTING), aside))
+    step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state
     assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
@@ -146,7 +148,7 @@ def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, 
 
 @pytest.mark.parametrize("remark", ["", "  ", "Trình nhầm"])
 def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(remark):
-    draft = decision(DecisionStage.IN_SIGNING)
+    draft = build_decision(DecisionStage.IN_SIGNING)
     case = replace(build_nomination(S.IN_SIGNING), decision_id=draft.id)
     named = replace(draft.recipients[0], nomination_id=case.id)
     back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)

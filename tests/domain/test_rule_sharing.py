@@ -10,7 +10,7 @@ from suyton.domain.errors import MixedRules
 from suyton.domain.rules import sharing
 from suyton.domain.rules.sharing import CaseRules
 from suyton.domain.rules.terms import Citation, Limit, Prize, Ratio, StandIns, SubjectKind
-from tests.domain.cases import FLAG, MERIT, SOURCE, award_rule, build_ballot_rule, build_rulebook
+from tests.domain.cases import FLAG, MERIT, SOURCE, build_award_rule, build_ballot_rule, build_rulebook
 
 PERSON, TEAM = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
 OTHER_SOURCE = Citation("another article", confirmed=False)
@@ -20,7 +20,7 @@ def list_prizes(person, team, source=SOURCE):
     return Prize(PERSON, Decimal(person), source), Prize(TEAM, Decimal(team), source)
 
 
-OLD = build_rulebook(award_rule(FLAG), replace(award_rule(MERIT), prizes=list_prizes(1, 2)))
+OLD = build_rulebook(build_award_rule(FLAG), replace(build_award_rule(MERIT), prizes=list_prizes(1, 2)))
 
 
 def correct_pack(award_id=MERIT, general=None, **changes):

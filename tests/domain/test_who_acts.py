@@ -23,9 +23,9 @@ from tests.domain.cases import (
     OTHER_UNIT,
     UNIT,
     apply_request,
-    assignment,
     build_act,
     build_actor,
+    build_assignment,
     build_document,
     build_round,
 )
@@ -46,7 +46,7 @@ def officer(unit_id):
     return build_actor(Role.UNIT_OFFICER, unit_id)
 
 
-def refusal(function, *arguments):
+def catch_refusal_code(function, *arguments):
     with pytest.raises(DomainError) as refused:
         function(*arguments)
     return refused.value.code
@@ -72,7 +72,7 @@ def confirm(entered, actor):
     ids=["the substitute confirms", "the absent person confirms", "two substitutes"],
 )
 def test_a_substitute_does_not_make_two_people_of_one(first, second):
-    assert refusal(confirm, enter(first), second) == "own_paper_count"
+    assert catch_refusal_code(confirm, enter(first), second) == "own_paper_count"
     assert confirm(enter(first), OFFICE).state.paper_counts[0].confirmed_by == OFFICE.account_id
 
 
@@ -100,10 +100,13 @@ def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(secon
 
 def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority():
     seat = RecordStandIn(substitute_for(SECRETARY), CONVENED.voting[1].account_id, SECRETARY.account_id, "1", TODAY)
-    assert refusal(seat.check_before_accepting, CONVENED, NOW) == "own_substitute"
+    assert catch_refusal_code(seat.check_before_accepting, CONVENED, NOW) == "own_substitute"
     signer = add_roles_of(build_actor(Role.VICE_CHAIRMAN), OFFICE)
     signed, by = PaperAssignment("1", TODAY - 60 * DAY, build_document("x")), build_act(substitute_for(signer))
-    assert refusal(record_paper_assignment, assignment(), signed, BODY, by, signer, ()) == "own_assignment"
+    assert (
+        catch_refusal_code(record_paper_assignment, build_assignment(), signed, BODY, by, signer, ())
+        == "own_assignment"
+    )
 
 
 def build_units(**parents):
@@ -147,8 +150,8 @@ def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(ow
     units, held = build_units(mid="top"), officer(own_unit)
     by = build_act(add_inherited_roles(add_roles_of(OFFICE, substitute_for(held) if is_substitute else held), units))
     ending = UnitEnding(TODAY + 9 * DAY, "1", "mid")
-    assert refusal(changes.merge_unit, units, "other", ending, BODY, by) == "own_unit_gains"
-    assert refusal(changes.set_unit_parent, units, "other", "mid", SCOPES, by) == "own_unit_gains"
+    assert catch_refusal_code(changes.merge_unit, units, "other", ending, BODY, by) == "own_unit_gains"
+    assert catch_refusal_code(changes.set_unit_parent, units, "other", "mid", SCOPES, by) == "own_unit_gains"
     assert changes.set_unit_parent(units, "other", "far", SCOPES, by).state.parent_id == "far"
 
 
@@ -165,7 +168,7 @@ def test_nobody_makes_their_own_unit_a_blocs_leader():
     year, stage = BlocYear("b", 2024, "top", "mid", ("top", "mid", "low")), blocs.BlocYearStage.PLANNED
     actor = add_roles_of(OFFICE, officer("top"))
     name_leaders = blocs.set_bloc_leaders_and_members
-    assert refusal(name_leaders, year, build_units(), stage, SCOPES, build_act(actor)) == "own_unit_gains"
+    assert catch_refusal_code(name_leaders, year, build_units(), stage, SCOPES, build_act(actor)) == "own_unit_gains"
     leading = add_roles_of(actor, build_actor(Role.BLOC_LEADER, "b/2024"))
     assert name_leaders(year, build_units(), stage, SCOPES, build_act(leading)).state == year
 
@@ -179,6 +182,6 @@ def test_nobody_checks_the_score_of_a_unit_for_which_they_act():
         held = (Appointment(Role.UNIT_OFFICER, one, NOW, inherited_from=parent_id) for one in unit_ids)
         return add_roles_of(officer(parent_id), Actor("", "", tuple(held)))
 
-    assert refusal(check, add_roles_of(officer(UNIT), substitute_for(officer(OTHER_UNIT)))) == "own_score"
-    assert refusal(check, inherit("outside", UNIT, OTHER_UNIT)) == "own_score"
+    assert catch_refusal_code(check, add_roles_of(officer(UNIT), substitute_for(officer(OTHER_UNIT)))) == "own_score"
+    assert catch_refusal_code(check, inherit("outside", UNIT, OTHER_UNIT)) == "own_score"
     assert check(inherit(OTHER_UNIT, UNIT)) is None, "a parent in the round checks its child like any other member"

@@ -7,30 +7,30 @@ from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio, TieRule
-from tests.domain.cases import MERIT, ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, candidate, tally_of
 
 ELECTORATE = 10
 SLATE = tuple(candidate(name, MERIT) for name in "abcd")
 A, B, C, D = (item.nomination_id for item in SLATE)
 
 
-def rule_of(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
+def build_tie_rule(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
     rule = build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(1, 2), quota=2, tie=tie)
     return replace(rule, second_ballots=times)
 
 
-def first(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) -> Tally:
+def count_first_ballot(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) -> Tally:
     """By default a is in, b and c are tied for the one place left, d has too few."""
-    box = ballot(SLATE, electorate=ELECTORATE, rules={MERIT: rule})
+    box = build_ballot(SLATE, electorate=ELECTORATE, rules={MERIT: rule})
     return tally_of(box, ELECTORATE, votes)
 
 
 def second_count(second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE) -> Tally:
     """The count of a second ballot by itself; one must be under way."""
     assert second
-    box = replace(ballot(second.slate, electorate=ELECTORATE), rules=second.rules, id=ballot_id)
+    box = replace(build_ballot(second.slate, electorate=ELECTORATE), rules=second.rules, id=ballot_id)
     return tally_of(box, cast, votes)
 
 
-def results(tally: Tally) -> list[str]:
+def list_results(tally: Tally) -> list[str]:
     return [line.result.value for line in tally.lines]

@@ -60,7 +60,7 @@ class Scenario:
     def _build_rulebook(self):
         vote = replace(cases.build_ballot_rule(quota=self.places, tie=TieRule.CASTING), second_ballots=1)
         routes = (Route(CommendationKind.MERIT, self.route, cases.SOURCE),)
-        award = replace(cases.award_rule(cases.MERIT, bloc=vote, council=vote), routes=routes, **self.award)
+        award = replace(cases.build_award_rule(cases.MERIT, bloc=vote, council=vote), routes=routes, **self.award)
         return replace(
             cases.build_rulebook(award),
             appraisal_limit_working_days=_LIMIT,

@@ -92,7 +92,7 @@ class PeopleOffice(Registrar):
         }
         draft = blank_nomination(f"{YEAR}.", unit_id, award_id, self.now, **known | fields)
         dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, ""))
-        return self.done(draft, Propose(self.actor(unit_id), "Thành tích", dossier))
+        return self.record_request(draft, Propose(self.actor(unit_id), "Thành tích", dossier))
 
     def passed(self, record_id: str, deed: str = "", **fields: Any) -> Nomination:
         return self.appraise(self.propose(record_id, deed, **fields))
@@ -105,7 +105,7 @@ class PeopleOffice(Registrar):
         return draft
 
     def numbered(self, draft: Decision) -> Decision:
-        numbered = self.done(self.signed(draft), Number(self.actor("van-thu")))
+        numbered = self.record_request(self.signed(draft), Number(self.actor("van-thu")))
         return self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
 
     def build_issue(self, numbered: Decision) -> Step[Decision]:
@@ -119,7 +119,7 @@ class PeopleOffice(Registrar):
             self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now),
         )
         day, scan = self.act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
-        return self.done(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
+        return self.record_request(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}

@@ -46,10 +46,10 @@ from tests.factories.sheets import TABLE, lines, own
 
 LEADER_OF_TIED = "van-phong"
 """The leader of the bloc whose ballot ended in a tie."""
-BY_TABLE = "2023.noi-chinh"
+ROUND_WITH_TABLE = "2023.noi-chinh"
 """The round of a bloc that scores by a table. Below are three of its units, named by progress."""
-CHECKED, FILLED, AWAITED = "thanh-tra", "so-tu-phap", "van-phong"
-LEADER = AWAITED
+UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET = "thanh-tra", "so-tu-phap", "van-phong"
+LEADER = UNIT_WITHOUT_SHEET
 TO_REPORT = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
 """The acts that take a nomination out of its bloc."""
 
@@ -148,8 +148,8 @@ def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
 def _under_way(there: Registrar) -> None:
     """Add two rounds of 2024: one in scoring, one in voting."""
     scoring = there.round("vhxh", 2024, "pho-khoi")
-    there.proposed(scoring, "ban-dan-toc", FLAG)
-    there.done(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
+    there.record_proposal(scoring, "ban-dan-toc", FLAG)
+    there.record_request(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
     voting, _ = there.put_to_vote("kinh-te", 2024, "so-tai-chinh", [("so-xay-dung", MERIT)])
     there.voted(voting, ["so-xay-dung"])
 
@@ -179,24 +179,26 @@ def _equal_votes(ballot_id: str, items: list[Nomination], electorate: int, answe
 
 def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
     """Add a nomination to the round of 2023, and take it through its bloc and appraisal."""
-    proposed = there.proposed(there.database.case_queries.get_round("2023.vhxh"), unit, award_id)
+    proposed = there.record_proposal(there.database.case_queries.get_round("2023.vhxh"), unit, award_id)
     return there.appraise(there.process(proposed, *TO_REPORT))
 
 
 def _scored_by_table(there: Registrar) -> None:
     """Add a round scored by a table: one sheet is checked, one filled in, one awaited."""
-    members = (CHECKED, FILLED, AWAITED)
-    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, FILLED, members))
+    members = (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET)
+    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, UNIT_WITH_FILLED_SHEET, members))
     round_ = there.round("noi-chinh", 2023, LEADER)
-    round_ = there.done(
+    round_ = there.record_request(
         round_, AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum)
     )
-    for place, unit in enumerate((CHECKED, FILLED)):
+    for place, unit in enumerate((UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET)):
         sheet = SubmitSelfSheet(there.actor(unit), unit, 1, lines(own(place)))
-        round_ = there.done(round_, sheet)
+        round_ = there.record_request(round_, sheet)
     lower = (SheetLine("I.1", Decimal("57.5"), "Một chỉ tiêu chậm"), *lines(own(0))[1:])
-    checker = there.actor(FILLED)
-    there.done(round_, CrossCheckSheet(checker, CHECKED, FILLED, 1, lower, "Đã xem minh chứng"))
+    checker = there.actor(UNIT_WITH_FILLED_SHEET)
+    there.record_request(
+        round_, CrossCheckSheet(checker, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, 1, lower, "Đã xem minh chứng")
+    )
 
 
 def _begun_with_a_plan(there: Registrar) -> None:
@@ -206,7 +208,7 @@ def _begun_with_a_plan(there: Registrar) -> None:
     there.database.organisation.save_bloc_year(year)
     round_ = there.round("kinh-te", 2025, members[0], "Giải ngân đầu tư công trên 95%.")
     aims = Register(there.actor(members[1]), members[1], (FLAG, MERIT), "Cấp phép đúng hạn 100%.")
-    there.done(round_, aims)
+    there.record_request(round_, aims)
 
 
 def _movement(there: Registrar) -> None:
@@ -236,7 +238,7 @@ def _exemplar(there: Registrar) -> None:
         WriteExemplar(unit, *named, gains, (MethodStep("Xin lịch chợ", 7),), people=("Hà Thị Na",)),
         RecordConsent(unit, "Hà Thị Na", PAPER),
         PublishExemplar(office, 3),
-        TakeUpExemplar(there.actor(AWAITED), AWAITED, *aims),
+        TakeUpExemplar(there.actor(UNIT_WITHOUT_SHEET), UNIT_WITHOUT_SHEET, *aims),
     ):
         there.database.exemplars.apply_request(MODEL, act, act.act, there.now, there.rulebook)
 
@@ -277,7 +279,7 @@ def _to_vote_by_item(there: Registrar) -> None:
         if number > 3:
             meeting = there.attended(meeting)
         if number > 4:
-            meeting = there.done(meeting, OpenItem(there.actor("thu-ky"), passed.id))
+            meeting = there.record_request(meeting, OpenItem(there.actor("thu-ky"), passed.id))
             there.box_opened(meeting)
 
 
@@ -289,9 +291,9 @@ def _voted_by_item(there: Registrar) -> None:
     passed = _pass_late(there, "so-y-te", FLAG)
     meeting, (listed,) = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
     office = there.actor("thu-ky")
-    meeting = there.done(there.attended(meeting), OpenItem(office, passed.id))
+    meeting = there.record_request(there.attended(meeting), OpenItem(office, passed.id))
     there.box_opened(meeting)
-    meeting = there.done(meeting, CloseItem(office, meeting.ballot_id))
+    meeting = there.record_request(meeting, CloseItem(office, meeting.ballot_id))
     box = there.database.ballot_box
     box.close(meeting.ballot_id, "close", there.now)
     opened = box.papers(meeting.ballot_id)

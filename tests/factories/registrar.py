@@ -93,7 +93,7 @@ class Registrar:
         at = at.astimezone(UTC)
         return Act(next(self._keys), who, at, reason, papers)
 
-    def done(self, case: CaseT, request: Request[CaseT]) -> CaseT:
+    def record_request(self, case: CaseT, request: Request[CaseT]) -> CaseT:
         """Apply and record a user's request, and return the updated case."""
         act = self.act(request.actor, request.reason_given, *request.attached_files)
         return self.record_and_reload(request.validate_and_apply(case, act, self.rulebook))
@@ -132,16 +132,16 @@ class Registrar:
             **pack_of(self.rulebook),
         )
         who = self.actor(leader)
-        return self.done(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
+        return self.record_request(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
 
     def scored(self, round_: BlocRound, leader: str) -> BlocRound:
         """Submit each unit's self-score, and adopt the scores as the leader."""
         for place, line in enumerate(round_.scores):
             score = Decimal("97.5") - place
             own = SubmitSelfScore(self.actor(line.unit_id), line.unit_id, score)
-            round_ = self.done(round_, own)
+            round_ = self.record_request(round_, own)
         finals = tuple(FinalScore(line.unit_id, line.latest or Decimal(0)) for line in round_.scores)
-        return self.done(round_, AdoptScores(self.actor(leader), finals))
+        return self.record_request(round_, AdoptScores(self.actor(leader), finals))
 
     def put_to_vote(
         self, bloc_id: str, year: int, leader: str, proposals: Iterable[tuple[str, str]]
@@ -151,14 +151,14 @@ class Registrar:
         Each proposal is a unit's id and an award's id.
         """
         round_ = self.scored(self.round(bloc_id, year, leader), leader)
-        proposed = [self.proposed(round_, unit, award) for unit, award in proposals]
+        proposed = [self.record_proposal(round_, unit, award) for unit, award in proposals]
         slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
         return self.ballot_opened(round_, leader, slated), slated
 
     def report(self, round_: BlocRound, leader: str, slated: Iterable[Nomination]) -> list[Nomination]:
         """Have every unit vote yes on all nominations, count, and report them as the leader."""
         self.voted(round_, [line.unit_id for line in round_.scores])
-        self.done(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
+        self.record_request(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
         return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
 
     def ballot_opened(self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]) -> BlocRound:
@@ -220,7 +220,7 @@ class Registrar:
 
     # --- nominations ---------------------------------------------------------------------
 
-    def proposed(self, round_: BlocRound, unit_id: str, award_id: str) -> Nomination:
+    def record_proposal(self, round_: BlocRound, unit_id: str, award_id: str) -> Nomination:
         act = self.act(self.actor(unit_id), "", PAPER)
         blank = blank_nomination(
             round_.id,
@@ -272,7 +272,7 @@ class Registrar:
             meets_at=self.now + timedelta(minutes=30),
             pack_id=self.rulebook.pack_id,
         )
-        return self.done(replace(blank, **terms), Convene(self.actor("thu-ky")))
+        return self.record_request(replace(blank, **terms), Convene(self.actor("thu-ky")))
 
     def convene(self, sitting_id: str, items: Sequence[Nomination], **terms: Any) -> tuple[Sitting, list[Nomination]]:
         """Convene a sitting, and return it with the nominations placed on its agenda."""
@@ -288,7 +288,7 @@ class Registrar:
         present = tuple(seat.account_id for seat in meeting.seats[:-2])
         until = self.now + timedelta(days=2)
         there = RecordPresence(self.actor("thu-ky"), present, until, until)
-        return self.done(meeting, there)
+        return self.record_request(meeting, there)
 
     def voting(self, meeting: Sitting) -> Sitting:
         """Record presence, open the ballot box, and add the last member's written opinion."""
@@ -296,7 +296,7 @@ class Registrar:
         self.box_opened(meeting)
         choices = {line.nomination_id: Choice.YES for line in meeting.agenda}
         writer = self.database.accounts.get_actor(meeting.seats[-1].account_id)
-        return self.done(meeting, GiveOpinion(writer, choices, "Nhất trí"))
+        return self.record_request(meeting, GiveOpinion(writer, choices, "Nhất trí"))
 
     def box_opened(self, meeting: Sitting) -> None:
         box = self.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
@@ -312,7 +312,7 @@ class Registrar:
             signer_name=self.actor("pho-chu-tich").name,
             code=f"7K3M9QXT24N{decision_id[-1]}",
         )
-        return self.done(blank, Draft(self.actor("so-noi-vu")))
+        return self.record_request(blank, Draft(self.actor("so-noi-vu")))
 
     def correcting(self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]) -> Decision:
         """Draft a decision that corrects names; it removes no recipient."""
@@ -342,7 +342,7 @@ class Registrar:
             numbered_paper=None,
             issued_paper=None,
         )
-        return self.done(replace(draft, **terms), Draft(self.actor("so-noi-vu")))
+        return self.record_request(replace(draft, **terms), Draft(self.actor("so-noi-vu")))
 
     def signed(self, draft: Decision) -> Decision:
         """Prepare and sign the draft as the vice-chairman."""
@@ -350,8 +350,8 @@ class Registrar:
         act = self.act(signer)
         live = self.database.cases.assignment_for(draft.signer_id, "bac-kan", act.at)
         rendered = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
-        prepared = self.done(draft, Prepare(signer, rendered))
-        return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))
+        prepared = self.record_request(draft, Prepare(signer, rendered))
+        return self.record_request(prepared, Sign(signer, FILE, live, is_looked_up=True))
 
     def issued(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
         """Sign, number, seal, issue and publish the draft."""
@@ -360,6 +360,6 @@ class Registrar:
     def sealed(self, signed: Decision, paper: DocumentReference = FILE) -> Decision:
         """Give a signed decision its number, then seal, issue and publish it as ``paper``."""
         clerk = self.actor("van-thu")
-        numbered = self.done(signed, Number(clerk))
+        numbered = self.record_request(signed, Number(clerk))
         there = self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
-        return self.done(there, Issue(clerk, paper, publish=True))
+        return self.record_request(there, Issue(clerk, paper, publish=True))

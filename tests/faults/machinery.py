@@ -22,12 +22,12 @@ from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
 from tests.support.servers.processes import (
     Processes,
-    answers,
+    build_suyton_command,
     copy_in_use,
     processes,
     put_back,
-    suyton,
     temporal_server,
+    wait_for_answer,
 )
 
 SMALL = (*DURABLE, "max_wal_size=96MB", "min_wal_size=32MB")
@@ -74,7 +74,7 @@ class ServiceUnderFaults:
                 self._start(name)
         for name in APIS:
             ready = f"http://127.0.0.1:{self._ports[name]}/health/ready"
-            answers(ready, expected={"engine": "ok"})
+            wait_for_answer(ready, expected={"engine": "ok"})
 
     def begin(self, fault: Fault) -> None:
         """Inject the fault."""
@@ -142,7 +142,7 @@ class ServiceUnderFaults:
         environ = reaching(database, temporal_port) | {"SUYTON_API_PORT": str(self._ports[name])}
         if library := binaries.faketime():
             environ |= {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": self._clock(name)}
-        self._started.start(name, suyton(name.partition("-")[0]), environ | ONLY_THE_DATE)
+        self._started.start(name, build_suyton_command(name.partition("-")[0]), environ | ONLY_THE_DATE)
 
     def _kill(self, name: str) -> None:
         if name == "database":
@@ -215,7 +215,7 @@ class ServiceUnderFaults:
         self._start_until_done("repair")
 
     def _start_until_done(self, command: str, *arguments: str) -> None:
-        self._started.start(command, ["sh", "-c", UNTIL_DONE, *suyton(command, *arguments)])
+        self._started.start(command, ["sh", "-c", UNTIL_DONE, *build_suyton_command(command, *arguments)])
 
     def _expect(self, status: int, *arguments: str) -> str:
         ended = self.run(*arguments)

@@ -17,7 +17,7 @@ from suyton.cli import temporal_server
 from suyton.process import CannotStart, check_port_free, detect_console_language, find_free_port, reserve_port
 from tests.factories.process_tree import children_of, is_alive
 from tests.factories.workload import settings
-from tests.support.servers.processes import Processes, answers, processes, suyton
+from tests.support.servers.processes import Processes, build_suyton_command, processes, wait_for_answer
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
@@ -33,8 +33,8 @@ def serve(home: Path, port: int) -> tuple[str, ...]:
 
 
 def start_serving(service, name, home, port, *more):
-    process = service.start(name, suyton(*serve(home, port), "--lang", "en", *more))
-    answers(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
+    process = service.start(name, build_suyton_command(*serve(home, port), "--lang", "en", *more))
+    wait_for_answer(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
     return process
 
 
@@ -57,7 +57,7 @@ def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_
     [temporal_process] = children_of(process.pid)
     os.kill(temporal_process, signal.SIGKILL)
     time.sleep(0.5)
-    answers(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
+    wait_for_answer(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
 
     [temporal_process] = children_of(process.pid)
     os.kill(process.pid, signal.SIGINT)
@@ -176,7 +176,7 @@ def test_a_process_waits_for_an_unavailable_store_and_says_why(command, advice, 
     nobody = f"127.0.0.1:{find_free_port()}"
     away = {"SUYTON_TEMPORAL_ADDRESS": nobody, "SUYTON_DATABASE_URL": f"postgresql://suyton@{nobody}/suyton"}
     with processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service:
-        service.start(command, suyton(command))
+        service.start(command, build_suyton_command(command))
         wait_for_output(service, command, f"process.waiting.*({advice})")
         assert not service.has_ended(command)
         assert "Traceback" not in service.log(command)

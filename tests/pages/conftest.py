@@ -8,12 +8,12 @@ import pytest
 from fastapi import FastAPI
 
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.filling import copy_province, create_populated_province
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.paper_sources import rendered_papers
 
 
@@ -51,13 +51,13 @@ async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) ->
 @pytest.fixture(scope="module")
 async def site(app: FastAPI) -> AsyncIterator[str]:
     """Serve the application, and yield its URL for browser tests."""
-    async with served(app) as url:
+    async with serve_app(app) as url:
         yield url
 
 
 @pytest.fixture
 async def visitor(app: FastAPI) -> AsyncIterator[httpx.AsyncClient]:
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         yield client
 
 
@@ -67,9 +67,9 @@ def recorded() -> RecordedActs:
 
 
 @pytest.fixture
-async def clerk(app: FastAPI, recorded: RecordedActs) -> AsyncIterator[httpx.AsyncClient]:
+async def recording_visitor(app: FastAPI, recorded: RecordedActs) -> AsyncIterator[httpx.AsyncClient]:
     """Return a browser for the same pages, whose acts are recorded and not executed."""
-    async with visit(with_recorded_acts(app, recorded)) as client:
+    async with open_http_client(with_recorded_acts(app, recorded)) as client:
         yield client
 
 

@@ -6,7 +6,7 @@ from openpyxl import Workbook
 from pypdf import PdfReader
 
 
-def text_of(pdf: bytes) -> str:
+def read_pdf_text(pdf: bytes) -> str:
     """What stands on all pages, with one blank between any two words."""
     return " ".join(" ".join(page.extract_text() for page in PdfReader(BytesIO(pdf)).pages).split())
 

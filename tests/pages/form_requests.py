@@ -25,7 +25,7 @@ from suyton.domain.sitting.requests import (
     SetAsideItem,
 )
 from suyton.domain.sitting.state import Aside, Guest
-from tests.factories.populated import BY_TABLE, LEADER_OF_TIED
+from tests.factories.populated import LEADER_OF_TIED, ROUND_WITH_TABLE
 
 ROUND = "2024.vhxh"
 FLAG = f"{ROUND}.ban-dan-toc.provincial_emulation_flag"
@@ -66,7 +66,7 @@ FORMS: list[Asked] = [
     (LEADER_OF_TIED, "/rounds/2024.noi-chinh", {"nomination_ids": ["a"], "reason": "Nổi trội hơn"},
      of_round.BreakTie(ME, ("a",), "Nổi trội hơn")),
 
-    ("van-phong", f"/rounds/{BY_TABLE}/score-table",
+    ("van-phong", f"/rounds/{ROUND_WITH_TABLE}/score-table",
      {f"{name}:{row}": "" for name in ("code", "name", "maximum") for row in range(5)}
      | {"pasted": "A\tI\tChuyên môn\t100\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x", "decimals": "1",
       "bonus_maximum": "2,5", "reason": "Sửa"},
@@ -74,20 +74,20 @@ FORMS: list[Asked] = [
          Criterion("A", "Chuyên môn", "I", Decimal(100)),
          Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
      ), 1, Decimal("2.5"), "Sửa")),
-    ("van-phong", f"/rounds/{BY_TABLE}/sheets/van-phong",
+    ("van-phong", f"/rounds/{ROUND_WITH_TABLE}/sheets/van-phong",
      {"points:I.1": "0", "points:I.2": "18,5", "reason:I.2": "Đủ", "points:II.1": "20", "remark": "Gửi khối"},
      SubmitSelfSheet(ME, "van-phong", 1,
                      (SheetLine("I.1", Decimal(0)), SheetLine("I.2", Decimal("18.5"), "Đủ"), SheetLine("II.1", Decimal(20))),
                      "Gửi khối")),
-    ("so-tu-phap", f"/rounds/{BY_TABLE}/sheets/thanh-tra",
+    ("so-tu-phap", f"/rounds/{ROUND_WITH_TABLE}/sheets/thanh-tra",
      {"points:I.1": "57", "reason:I.1": "Chậm", "points:T.1": "1", "points:P.1": ""},
      CrossCheckSheet(ME, "thanh-tra", "so-tu-phap", 1,
                      (SheetLine("I.1", Decimal(57), "Chậm"), SheetLine("I.2", Decimal(20)),
                       SheetLine("II.1", Decimal(20)), SheetLine("T.1", Decimal(1))))),
-    ("van-phong", f"/rounds/{BY_TABLE}/checks",
+    ("van-phong", f"/rounds/{ROUND_WITH_TABLE}/checks",
      {"checker:thanh-tra": "so-tu-phap", "checker:so-tu-phap": "", "checker:van-phong": ""},
      AssignChecks(ME, (Check("thanh-tra", "so-tu-phap"),))),
-    ("van-phong", f"/rounds/{BY_TABLE}/scores?missing=1",
+    ("van-phong", f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1",
      {"points:so-tu-phap:I.2": "19", "reason:so-tu-phap": "Hội nghị trừ"},
      AdoptSheets(ME, 1, (
          FinalSheet("thanh-tra"),

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from playwright.async_api import Browser, FilePayload, Locator, Page
 
 from suyton.domain.calendar import HANOI
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.fixtures.province import PASSWORD
 from tests.support.papers import plain_papers
 
@@ -113,7 +113,7 @@ class Hand:
 @asynccontextmanager
 async def open_browser_as(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
     """A person who has signed in through the form."""
-    async with window(browser, site, script=script) as page:
+    async with open_window(browser, site, script=script) as page:
         await page.goto("/sign-in")
         await page.get_by_label("Tên đăng nhập").fill(login)
         await page.get_by_label("Mật khẩu").fill(PASSWORD)

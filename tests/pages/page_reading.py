@@ -104,23 +104,23 @@ async def open_page(visitor: httpx.AsyncClient, url: str, params: Mapping[str, A
     return read_page(answer.text)
 
 
-async def send(
+async def submit_form(
     visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any], files: Any = None
 ) -> httpx.Response:
     """Send a form as its page gave it, with what is typed into it."""
-    data = without_papers({**form.given, **typed})
+    data = drop_file_fields({**form.given, **typed})
     return await visitor.post(form.action, data=data, files=files)
 
 
 async def open_review(visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any]) -> PageRead:
     """Fill in a form, press its button that asks for a review, and return the review page."""
-    answer = await visitor.post(form.action, data=without_papers({**form.untouched, "review": "first", **typed}))
+    answer = await visitor.post(form.action, data=drop_file_fields({**form.untouched, "review": "first", **typed}))
     page = read_page(answer.text)
     assert answer.status_code == 200, page.words
     return page
 
 
-async def send_through_review(visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any]) -> PageRead:
+async def submit_through_review(visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any]) -> PageRead:
     """Fill in a form and confirm its review, which must be accepted; return the review page."""
     review = await open_review(visitor, form, typed)
     confirmation = review.form(form.value("act"))
@@ -129,12 +129,12 @@ async def send_through_review(visitor: httpx.AsyncClient, form: FormRead, typed:
     return review
 
 
-def without_papers(fields: Mapping[str, Any]) -> dict[str, Any]:
+def drop_file_fields(fields: Mapping[str, Any]) -> dict[str, Any]:
     """All fields but those in which a file is chosen."""
     return {name: value for name, value in fields.items() if not name.startswith("paper:")}
 
 
-async def csrf_of(visitor: httpx.AsyncClient) -> str:
+async def fetch_csrf_token(visitor: httpx.AsyncClient) -> str:
     forms = (await open_page(visitor, "/links")).forms
     return next(form.value("csrf") for form in forms if "csrf" in form.fields)
 

@@ -28,7 +28,7 @@ async def send_password(page: Page, login: str) -> None:
     await page.locator("[name=password]").press("Enter")
 
 
-async def enter(page: Page, login: str) -> None:
+async def sign_in_browser(page: Page, login: str) -> None:
     """The same, up to the person's tasks."""
     await send_password(page, login)
     await page.wait_for_url("**/tasks")

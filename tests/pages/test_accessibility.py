@@ -16,9 +16,9 @@ from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from tests.factories.databases import open_test_database, set_up_province
 from tests.factories.populated import populate
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.pages.page_checks import IN_APPRAISAL, PAGES, VIOLATIONS
-from tests.pages.signing_in import enter
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -53,10 +53,10 @@ def populated(tmp_path_factory):
 async def test_pages_are_accessible_in_every_display_mode(browser, site, login, language):
     # Another language changes nothing but how long words are.
     found, look = [], find_violations if language == "vi" else find_layout_faults
-    async with window(browser, site, script=True) as page:
+    async with open_window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         if login != "-":
-            await enter(page, login)
+            await sign_in_browser(page, login)
         for url in PAGES[login]:
             await page.goto(url)
             found += [f"{url}: {violation}" for violation in await look(page)]
@@ -99,16 +99,16 @@ async def find_layout_faults(page: Page) -> list[str]:
     ],
 )
 async def test_the_layout_check_finds_each_kind_of_fault(browser, site, html, fault):
-    async with window(browser, site, script=True) as page:
+    async with open_window(browser, site, script=True) as page:
         await page.set_content(html)
         assert f"1366: {fault}" in await find_layout_faults(page)
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_where_it_helps(browser, site, language):
-    async with window(browser, site, script=True) as page:
+    async with open_window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
-        await enter(page, "so-noi-vu")
+        await sign_in_browser(page, "so-noi-vu")
         await page.goto(f"{IN_APPRAISAL}#refuse")
         await page.locator("form#refuse button").last.click()
         await page.locator(".note.refused:focus").wait_for()

@@ -13,10 +13,10 @@ from playwright.async_api import expect
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.pages.hands import pdf
 from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, calling
-from tests.pages.signing_in import enter
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.waiting import wait_until
 
@@ -32,9 +32,9 @@ VOTER, *OTHER_VOTERS = (f"uy-vien-{number:02}" for number in range(1, 16))
 async def test_every_role_does_its_main_task(browser, live_site, width, language, name):
     @asynccontextmanager
     async def signed_in(login):
-        async with window(browser, live_site.base_url, width=width, height=768, script=True) as page:
+        async with open_window(browser, live_site.base_url, width=width, height=768, script=True) as page:
             await page.context.add_cookies([{"name": "language", "value": language, "url": live_site.base_url}])
-            await enter(page, login)
+            await sign_in_browser(page, login)
             await expect(page.locator("html")).to_have_attribute("lang", language)
             person = Person(page)
             yield person

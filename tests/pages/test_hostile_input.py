@@ -34,10 +34,10 @@ from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
 from tests.pages.filling import create_populated_province
 from tests.pages.form_requests import FORMS, get_form_name
-from tests.pages.page_reading import send
+from tests.pages.page_reading import submit_form
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_postgresql
-from tests.support.people import STANDING, Anyone
+from tests.support.people import STANDING_OFFICER, Anyone
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
@@ -126,7 +126,7 @@ async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed
     form = (await open_as(visitor, login, page)).form(get_form_name(asked))
     for hostile in (*TEXTS, *TIMES, *POINTS):
         sent = hostile.encode(errors="surrogatepass")
-        answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": make_unique_key()})
+        answer = await submit_form(visitor, form, dict.fromkeys(typed, sent) | {"key": make_unique_key()})
         assert answer.status_code < 500, hostile[:40]
 
 
@@ -195,7 +195,7 @@ async def test_an_act_of_an_api_client_is_refused_or_done(kind, visitor, populat
     async def sent(case: Any, body: Json) -> str:
         """The problem's code; empty where the act was done."""
         who = somebody(case, kind)
-        actor = Anyone(who, "Người", STANDING.appointments)
+        actor = Anyone(who, "Người", STANDING_OFFICER.appointments)
         caller = Identity(Account(who, who, who), actor, has_key=False, provinces={})
         monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
         path = kind.endpoint.path.format_map(PATH_VALUES | fitting(case))

@@ -3,8 +3,8 @@
 import pytest
 from playwright.async_api import Request, expect
 
-from tests.fixtures.browser import window
-from tests.pages.signing_in import enter
+from tests.fixtures.browser import open_window
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -55,8 +55,8 @@ PAGES = {
 @pytest.mark.parametrize("login", PAGES)
 async def test_pages_can_be_read_on_a_phone(browser, site, login):
     """No horizontal scrolling, and every text contrasts with its background."""
-    async with window(browser, site, width=PHONE, height=740) as page:
-        await enter(page, login)
+    async with open_window(browser, site, width=PHONE, height=740) as page:
+        await sign_in_browser(page, login)
         for url in PAGES[login]:
             await page.goto(url)
             assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE, url
@@ -69,17 +69,17 @@ async def test_pages_fetch_nothing_from_elsewhere(browser, site):
     def remember(request: Request) -> None:
         requested.append(request.url)
 
-    async with window(browser, site) as page:
+    async with open_window(browser, site) as page:
         page.on("request", remember)
-        await enter(page, "truong-khoi")
+        await sign_in_browser(page, "truong-khoi")
         await page.goto("/rounds/2023.vhxh")
     assert any(url.endswith(".css") or "/static/" in url for url in requested)
     assert [url for url in requested if not url.startswith((site, "data:"))] == []
 
 
 async def test_the_keyboard_finds_the_skip_link_first(browser, site):
-    async with window(browser, site) as page:
-        await enter(page, "ban-dan-toc")
+    async with open_window(browser, site) as page:
+        await sign_in_browser(page, "ban-dan-toc")
         await page.goto("/tasks")
         await page.keyboard.press("Tab")
         focused = page.locator(":focus")
@@ -112,15 +112,15 @@ FAINT_TEXTS = """() => {
 
 
 async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
-    async with window(browser, site) as page:
-        await enter(page, "ban-dan-toc")
+    async with open_window(browser, site) as page:
+        await sign_in_browser(page, "ban-dan-toc")
         await page.get_by_role("link", name="Tự chấm điểm").click()
         await expect(page.locator("#submit_self_score [name=score]")).to_be_visible(timeout=30_000)
 
 
 async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
-    async with window(browser, site) as page:
-        await enter(page, "ban-dan-toc")
+    async with open_window(browser, site) as page:
+        await sign_in_browser(page, "ban-dan-toc")
         await page.locator("summary", has_text="Tra cứu").click()
         await page.get_by_role("link", name="Quy định", exact=True).click()
         await page.get_by_role("link", name="Luật 06/2022/QH15 và Nghị định 98/2023/NĐ-CP").click()
@@ -141,8 +141,8 @@ async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
 
 
 async def test_the_dossier_begins_in_the_upper_half_of_a_laptops_screen_beside_the_verdicts(browser, site):
-    async with window(browser, site, width=1366, height=768) as page:
-        await enter(page, "so-noi-vu")
+    async with open_window(browser, site, width=1366, height=768) as page:
+        await sign_in_browser(page, "so-noi-vu")
         await page.goto("/nominations/2023.vhxh.so-van-hoa.provincial_certificate_of_merit")
         assert (await page.locator(".desk > :last-child").bounding_box())["y"] < 768 / 2
         assert await page.locator(".acts details[open]").count() == 0, "no verdict is preselected"

@@ -63,10 +63,10 @@ async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_wait
     assert read.form(act).untouched["nomination_id"] == [last]
 
 
-async def test_a_form_takes_as_many_names_as_the_api_does(clerk, recorded):
+async def test_a_form_takes_as_many_names_as_the_api_does(recording_visitor, recorded):
     names = [f"{PROPOSED}.{number}" for number in range(1_000)]
-    form = (await open_as(clerk, "thu-ky", "/sittings/new")).form("convene")
-    answer = await clerk.post(form.action, data=form.untouched | {"nomination_id": names})
+    form = (await open_as(recording_visitor, "thu-ky", "/sittings/new")).form("convene")
+    answer = await recording_visitor.post(form.action, data=form.untouched | {"nomination_id": names})
     assert answer.status_code == 303, answer.text
     assert list(recorded.last[-1].nomination_ids) == names
 
@@ -78,7 +78,7 @@ async def test_a_round_shows_all_that_was_proposed_in_it(registrar, visitor):
 
 
 async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(registrar, visitor):
-    own = registrar.proposed(registrar.database.case_queries.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
+    own = registrar.record_proposal(registrar.database.case_queries.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
     add_people(registrar, NominationStage.IN_BLOC, 401, own.id, proposed_at=registrar.now)
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1

@@ -63,11 +63,11 @@ async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Servic
         year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
         service.database.organisation.save_bloc_year(year)
         opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": format_days_ahead(9)}
-        await done(service, LEADER, "/rounds", opened)
+        await do_act_as(service, LEADER, "/rounds", opened)
         yield service
 
 
-async def done(site: Service, login: str, path: str, body: Json) -> str:
+async def do_act_as(site: Service, login: str, path: str, body: Json) -> str:
     """An act done before the task begins; the id of its case."""
     async with calling(site, login) as person:
         answer = await person.act(path, body)
@@ -93,7 +93,7 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
 
 async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
     (case,) = await proposed(site, unit, kind, [name])
-    return await done(site, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+    return await do_act_as(site, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
 
 
 async def drafted(site: Service, unit: str, name: str) -> str:
@@ -123,9 +123,9 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
 
 
 async def test_another_units_score_is_checked_in_2_clicks(browser, site):
-    await done(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
+    await do_act_as(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
     body = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
-    await done(site, LEADER, f"/rounds/{ROUND}/checks", body)
+    await do_act_as(site, LEADER, f"/rounds/{ROUND}/checks", body)
     async with open_browser_as(browser, site.base_url, CHECKER) as checker:
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
@@ -153,7 +153,7 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
 async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, site):
     case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
-    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    sitting = await do_act_as(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
     async with open_browser_as(browser, site.base_url, "thu-ky", script=True) as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
@@ -169,9 +169,9 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
     cases = [await appraised(site, unit, "movement", "Ma Thị Sen") for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
-    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    sitting = await do_act_as(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
     opened = {"present": everyone, "closes_at": format_days_ahead(1)}
-    await done(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
+    await do_act_as(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
     async with open_browser_as(browser, site.base_url, everyone[2], script=True) as member:
         mouse = Mouse(member)
         await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
@@ -186,7 +186,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
 
 async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, site):
     (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
-    await done(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
+    await do_act_as(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
     async with open_browser_as(browser, site.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.tick(clerk.page.locator(".me > summary"))
@@ -196,7 +196,7 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser,
     assert mouse.clicks == 3
     assert site.database.case_queries.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
-    await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
+    await do_act_as(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
 async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
@@ -234,9 +234,9 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
 async def test_the_auditor_has_each_answer_in_1_click(browser, site):
     decision = await drafted(site, "ban-dan-toc", "Triệu Văn Nam")
     (returned,) = await proposed(site, "bao-hiem", "movement", ["Bế Thị Tâm"])
-    await done(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
+    await do_act_as(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
     why = {"reason": "Thiếu xác nhận thuế"}
-    await done(site, "so-noi-vu", f"/nominations/{returned}/return", why)
+    await do_act_as(site, "so-noi-vu", f"/nominations/{returned}/return", why)
     async with open_browser_as(browser, site.base_url, "kiem-toan") as auditor:
         mouse = Mouse(auditor)
         question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"

@@ -4,7 +4,7 @@ import pytest
 
 from api.pages.base.forms import MAX_DRAFT_CHARS
 from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
-from tests.pages.page_reading import csrf_of, open_page
+from tests.pages.page_reading import fetch_csrf_token, open_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -45,7 +45,7 @@ async def test_an_oversized_draft_is_refused(visitor):
 
 async def test_bookmarks_are_limited_in_length_and_number_and_all_saved_ones_are_shown(visitor):
     await sign_in(visitor, "so-tai-chinh")
-    typed = {"csrf": await csrf_of(visitor), "name": "x"}
+    typed = {"csrf": await fetch_csrf_token(visitor), "name": "x"}
     assert (await visitor.post("/links", data={**typed, "address": f"/{LONG}"})).status_code == 422
     for number in range(MAX_BOOKMARKS):
         saved = await visitor.post("/links", data={**typed, "address": f"/search?q={number}"})
@@ -65,6 +65,6 @@ async def test_only_a_paper_that_awaits_the_users_signature_can_be_marked_for_la
         ("pho-chu-tich", "d-1", 303),
     ):
         await sign_in(visitor, login)
-        typed = {"csrf": await csrf_of(visitor), "is_left": "no"}
+        typed = {"csrf": await fetch_csrf_token(visitor), "is_left": "no"}
         answer = await visitor.post(f"/signing/papers/{decision_id}/leaving", data=typed)
         assert answer.status_code == status

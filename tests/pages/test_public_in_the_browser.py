@@ -13,7 +13,7 @@ from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
-from tests.fixtures.browser import served, window
+from tests.fixtures.browser import open_window, serve_app
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
 from tests.pages import filling
 from tests.pages.published_papers import OnTheList, published
@@ -52,7 +52,7 @@ def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastA
 @pytest.fixture(scope="module")
 async def counter(public_app: tuple[FastAPI, OnTheList, SigningKit]) -> AsyncIterator[Counter]:
     app, listed, kit = public_app
-    async with served(app) as url:
+    async with serve_app(app) as url:
         yield Counter(url, listed, kit)
 
 
@@ -62,7 +62,7 @@ async def phone(
 ) -> AsyncIterator[tuple[Page, Language]]:
     """A telephone that asks in one of the languages."""
     language: Language = request.param
-    async with window(browser, counter.address, width=PHONE, height=844) as page:
+    async with open_window(browser, counter.address, width=PHONE, height=844) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": counter.address}])
         yield page, language
 

@@ -34,9 +34,9 @@ from tests.papers.samples import (
     OFFICE,
     ON,
     RULES,
-    long_grant,
+    build_long_grant,
+    build_paper_content,
     mixed_grant,
-    paper_content,
 )
 
 NOT_AWARDED = replace(
@@ -87,12 +87,12 @@ HISTORY = build_case_history_paper(
 
 
 DRAWN: dict[str, tuple[Kind, Content]] = {
-    "decision": (Kind.DECISION, paper_content(GRANT)),
-    "decision_with_list": (Kind.DECISION, paper_content(long_grant(45))),
-    "decision_with_mixed_list": (Kind.DECISION, paper_content(mixed_grant(12))),
-    "submission_to_government": (Kind.SUBMISSION_TO_GOVERNMENT, paper_content(FORWARD)),
-    "correction_decision": (Kind.CORRECTION_DECISION, paper_content(CORRECT)),
-    "cancellation_decision": (Kind.CANCELLATION_DECISION, paper_content(CANCEL)),
+    "decision": (Kind.DECISION, build_paper_content(GRANT)),
+    "decision_with_list": (Kind.DECISION, build_paper_content(build_long_grant(45))),
+    "decision_with_mixed_list": (Kind.DECISION, build_paper_content(mixed_grant(12))),
+    "submission_to_government": (Kind.SUBMISSION_TO_GOVERNMENT, build_paper_content(FORWARD)),
+    "correction_decision": (Kind.CORRECTION_DECISION, build_paper_content(CORRECT)),
+    "cancellation_decision": (Kind.CANCELLATION_DECISION, build_paper_content(CANCEL)),
     "certificate": (Kind.CERTIFICATE, CERTIFICATES),
     "certificate_overprint": (Kind.CERTIFICATE_OVERPRINT, CERTIFICATES),
     "flag_order_sheet": (Kind.FLAG_ORDER_SHEET, build_flag_order_sheet(FLAG, OFFICE, RULES, ON)),

@@ -78,7 +78,7 @@ CANCEL = replace(
 )
 
 
-def long_grant(recipients: int) -> Decision:
+def build_long_grant(recipients: int) -> Decision:
     """A certificate for many schools."""
     names = (f"Trường Trung học phổ thông số {nth}" for nth in range(1, recipients + 1))
     listed = tuple(
@@ -102,11 +102,11 @@ def mixed_grant(recipients: int) -> Decision:
     """As many schools, and after each third of them a person."""
     listed = [
         one if nth % 4 else replace(one, name=f"Ông Trần Văn {nth}", subject_kind=SubjectKind.INDIVIDUAL)
-        for nth, one in enumerate(long_grant(recipients).recipients, 1)
+        for nth, one in enumerate(build_long_grant(recipients).recipients, 1)
     ]
-    return replace(long_grant(recipients), recipients=tuple(listed))
+    return replace(build_long_grant(recipients), recipients=tuple(listed))
 
 
-def paper_content(decision: Decision) -> Content:
+def build_paper_content(decision: Decision) -> Content:
     """Return the content of the decision's paper on 5 January 2024."""
     return build_decision_content(decision, OFFICE, RULES, ON, lookup_url=ADDRESS, refers_on=date(2023, 12, 29))[1]

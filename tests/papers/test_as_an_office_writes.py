@@ -22,7 +22,7 @@ from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
 from tests.papers.earlier import AWARDS, RULED, term
 from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON, RECORD, ROUND, UNIT
-from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, paper_content
+from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, build_paper_content
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_decision_calls_a_title_after_the_places_it_names():
     def named(*names: str) -> object:
         those = tuple(replace(GRANT.recipients[0], unit_name=name) for name in names)
         decision = replace(GRANT, award_id="exemplary_commune", recipients=those)
-        return paper_content(decision)["award"]["name"]
+        return build_paper_content(decision)["award"]["name"]
 
     assert named("Xã Phủ Thông") == "Xã tiêu biểu"
     assert named("Phường 1", "Xã Phủ Thông") == "Xã, phường tiêu biểu"
@@ -128,8 +128,8 @@ def test_a_decision_is_about_what_it_grants_or_changes():
 
 def test_what_is_only_proposed_is_not_sent_to_the_public():
     assert FORWARD.kind is DecisionKind.FORWARD
-    assert paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
-    assert paper_content(GRANT)["copies_to"] == list(OFFICE.copies_to)
+    assert build_paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
+    assert build_paper_content(GRANT)["copies_to"] == list(OFFICE.copies_to)
 
 
 def test_a_count_keeps_its_day_when_the_bloc_reports_later():

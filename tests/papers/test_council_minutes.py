@@ -13,7 +13,7 @@ from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timelin
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
-from tests.adapters.documents.pdf_text import by_pypdf, squeezed
+from tests.adapters.documents.pdf_text import extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.samples import render_paper
 from tests.papers.earlier import AWARDS
 from tests.papers.earlier_states import AT, ROUND, SITTING
@@ -31,7 +31,7 @@ def entry(tag, minutes, **facts):
 
 def read_minutes(sitting, *entries):
     content = build_council_minutes(sitting, OFFICE, AWARDS, read_sitting_timeline(entries), SECRETARIES)
-    return by_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
+    return extract_text_with_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
 
 
 @pytest.mark.slow
@@ -41,8 +41,8 @@ def test_a_short_table_of_votes_stays_on_one_page():
     content["lines"] = [line | {"name": f"Dòng {name}"} for name in "ABC"]
     for lines in range(22, 34, 2):  # moves the table across the end of a page
         pdf = render_paper(content | {"place": "Phòng họp\n" * lines}, DocumentKind.COUNCIL_MINUTES).pdf
-        pages = [squeezed(page.extract_text()) for page in PdfReader(BytesIO(pdf)).pages]
-        assert sum(squeezed("Phát ra") in page for page in pages) == 1, lines
+        pages = [strip_whitespace(page.extract_text()) for page in PdfReader(BytesIO(pdf)).pages]
+        assert sum(strip_whitespace("Phát ra") in page for page in pages) == 1, lines
 
 
 def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
@@ -57,7 +57,7 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
         "Có mặt sau khi khai mạc (ghi nhận lúc 07 giờ 20 phút, ngày 26 tháng 12 năm 2023): Trần Ngọc Ẩn.",
         "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
     ):
-        assert squeezed(words) in found
+        assert strip_whitespace(words) in found
     record = build_sitting_vote_record(SITTING, AT, OFFICE, AWARDS, read_sitting_timeline(entries))
     assert "07 giờ 10 phút" in str(record["conference"])
 
@@ -74,34 +74,34 @@ def test_presence_that_is_entered_late_does_not_move_the_sitting():
 
 def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
     found = read_minutes(UNSEATED, entry("sitting:opened", 0))
-    assert found.count(squeezed("Đỗ Thị Hằng")) == 2
-    assert squeezed("Vũ Thị Mai") not in found
+    assert found.count(strip_whitespace("Đỗ Thị Hằng")) == 2
+    assert strip_whitespace("Vũ Thị Mai") not in found
 
 
 @pytest.mark.parametrize("typed", ["12/QĐ-UBND", "Số 12/QĐ-UBND", "Quyết định số 12/QĐ-UBND"])
 def test_the_founding_decision_is_called_a_decision(typed):
     found = read_minutes(replace(SITTING, founding_decision=typed))
-    assert squeezed("thành lập theo Quyết định số 12/QĐ-UBND;") in found
+    assert strip_whitespace("thành lập theo Quyết định số 12/QĐ-UBND;") in found
 
 
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
     record = build_sitting_vote_record(missed, AT, OFFICE, AWARDS, read_sitting_timeline(()))
-    found = by_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
-    assert squeezed("phiếu được hủy, không mở và không kiểm") in found
-    assert squeezed(unread[0].unit_name) not in found
+    found = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
+    assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in found
+    assert strip_whitespace(unread[0].unit_name) not in found
 
 
 def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
     found = read_minutes(replace(SITTING, opinions=()))
-    assert found.count(squeezed("Sở Văn hóa, Thể thao và Du lịch")) == 2
-    assert squeezed("Bảng số phiếu của từng trường hợp") in found
-    assert squeezed("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found
+    assert found.count(strip_whitespace("Sở Văn hóa, Thể thao và Du lịch")) == 2
+    assert strip_whitespace("Bảng số phiếu của từng trường hợp") in found
+    assert strip_whitespace("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
     content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE, AWARDS, None)
-    found = by_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
-    assert squeezed("Cụm trưởng") in found
-    assert squeezed("khối trưởng") not in found.lower()
+    found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
+    assert strip_whitespace("Cụm trưởng") in found
+    assert strip_whitespace("khối trưởng") not in found.lower()

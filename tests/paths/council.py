@@ -10,7 +10,7 @@ from suyton.domain.errors import NoLiveAssignment, NotForThisBody
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import Cancel
 from tests.paths import over_time
-from tests.support.case_driver import FIRST, TWO_DAYS
+from tests.support.case_driver import FIRST_UNIT, TWO_DAYS
 from tests.support.office import Office
 
 
@@ -24,7 +24,7 @@ async def below_the_threshold(office: Office) -> None:
     await office.environment.sleep(TWO_DAYS)
     await office.wait_for_stage(nomination, "not_recommended")
     assert "4 phiếu đồng ý" in office.get_nomination(nomination).reason
-    await office.wait_for_notice(FIRST, "nomination_not_recommended")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_not_recommended")
 
 
 async def quorum_missed_at_the_council(office: Office) -> None:

@@ -13,7 +13,7 @@ from suyton.domain.errors import AlreadyCancelled, LastRecipient, NoLiveAssignme
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.requests import Complain, RecordHigherDecision, RecordRecovery
 from suyton.domain.rules.terms import Limit, Prize, Station, SubjectKind
-from tests.support.case_driver import FIRST, INVENTED
+from tests.support.case_driver import FIRST_UNIT, INVENTED
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN
 
@@ -34,7 +34,7 @@ async def create_forwarded_nomination(office: Office) -> str:
     assert case.decision_number == office.get_decision(letter).number
     assert case.decision_number.endswith("/TTr-UBND")
     assert case.outcome == "forwarded"
-    await office.wait_for_notice(FIRST, "nomination_forwarded")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_forwarded")
     return nomination
 
 
@@ -45,7 +45,7 @@ async def granted_above(office: Office) -> None:
     answer = RecordHigherDecision(office.standing, True, "1234/QĐ-TTg", day)
     case = await office.reopen_nomination(nomination, answer)
     assert (case.stage, case.decision_number) == ("awarded", "1234/QĐ-TTg")
-    await office.wait_for_notice(FIRST, "nomination_awarded")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_awarded")
 
 
 async def create_awarded_nomination(office: Office) -> tuple[str, str]:
@@ -64,7 +64,7 @@ async def issue_correction(office: Office, decision: str, nomination: str) -> st
     terms = {"kind": DecisionKind.CORRECT, "explanation": "In sai tên"}
     draft = await office.create_change_draft(decision, {nomination: "Ban Dân tộc và Tôn giáo"}, **terms)
     await office.sign_and_issue(draft)
-    await office.wait_for_notice(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST_UNIT, "award_corrected")
     return draft
 
 
@@ -103,13 +103,13 @@ async def cancelled(office: Office) -> None:
     case = await office.act_on_nomination(nomination, whole)
     assert (case.stage, case.outcome) == ("award_cancelled", "cancelled_false_declaration")
     assert office.get_decision(decision).number == "01/QĐ-UBND"
-    await office.wait_for_notice(FIRST, "award_cancelled")
+    await office.wait_for_notice(FIRST_UNIT, "award_cancelled")
 
 
 async def corrected_while_awake(office: Office) -> None:
     """A case just reopened by a complaint gets the correction, whichever run receives it."""
     nomination, decision = await create_awarded_nomination(office)
-    await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "In sai tên"))
+    await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "In sai tên"))
     await issue_correction(office, decision, nomination)
     assert office.get_nomination(nomination).honoured_name == "Ban Dân tộc và Tôn giáo"
 
@@ -122,7 +122,7 @@ async def struck_by_the_signer(office: Office) -> None:
     await office.wait_for_stage(first, "awaiting_decision")
     case = office.get_nomination(first)
     assert (case.outcome, case.reason) == ("struck_by_signer", "Chờ xác minh thêm")
-    await office.wait_for_notice(FIRST, "recipient_struck")
+    await office.wait_for_notice(FIRST_UNIT, "recipient_struck")
     last = StrikeRecipient(office.signer, second, "Cũng vậy")
     with pytest.raises(LastRecipient):
         await office.send_update(f"decision:{draft}", last)

@@ -20,7 +20,7 @@ from suyton.domain.sitting.requests import AddItems, Cancel, TakeBackSittingAct
 from suyton.domain.sitting.state import Aside
 from tests.paths import over_time
 from tests.paths.incident import AGENCY, build_agency_officer
-from tests.support.case_driver import DOSSIER, FIRST
+from tests.support.case_driver import DOSSIER, FIRST_UNIT
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN
 
@@ -103,7 +103,9 @@ async def back_with_a_consultation(office: Office) -> None:
     nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
     await _consult(office, nomination)
     await office.refuse(nomination, "Thiếu giấy tờ", RefusalGround.DOSSIER)
-    await office.reopen_nomination(nomination, Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung"))
+    await office.reopen_nomination(
+        nomination, Resubmit(office.officer(FIRST_UNIT), dossier=DOSSIER, remark="Đã bổ sung")
+    )
     await office.withdraw(nomination)
     await office.wait_for_workflow_end(nomination)
     await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION)
@@ -117,7 +119,7 @@ async def back_with_a_consultation(office: Office) -> None:
 async def back_after_a_complaint(office: Office) -> None:
     """A complaint is undone and made again. Its answer reopens the appraisal, which has further acts."""
     nomination = await office.create_nomination_at("in_appraisal")
-    unit = office.officer(FIRST)
+    unit = office.officer(FIRST_UNIT)
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
     for request in (Complain(unit, "Nhầm"), TakeBack(unit), Complain(unit, "Hồ sơ đủ tiêu chuẩn")):
         await office.reopen_nomination(nomination, request)
@@ -159,13 +161,13 @@ async def complaint_left_unanswered(office: Office) -> None:
     """A closed case's workflow reminds of its complaint and escalates it, and ends with the answer."""
     nomination = await office.create_nomination_at("in_appraisal")
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn"))
+    await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "Hồ sơ đủ tiêu chuẩn"))
     await office.environment.sleep(timedelta(days=60))
     standing, unit, chairman = [
-        await office.count_notices(one) for one in (office.standing, office.officer(FIRST), CHAIRMAN)
+        await office.count_notices(one) for one in (office.standing, office.officer(FIRST_UNIT), CHAIRMAN)
     ]
     assert (standing["complaint_reminder"], standing["complaint_overdue"]) == (1, 1)
     assert (unit["complaint_overdue"], chairman["complaint_overdue"]) == (1, 1)
     await office.reopen_nomination(nomination, AnswerComplaint(office.standing, upheld=False, reason="Đã xem lại"))
     await office.wait_for_workflow_end(nomination)
-    await office.wait_for_notice(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")

@@ -23,9 +23,9 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.rules.terms import CutOff, Station
 from suyton.ports import DocumentStore
-from tests.support.case_driver import FIRST, INVENTED, store_dossier
+from tests.support.case_driver import FIRST_UNIT, INVENTED, store_dossier
 from tests.support.office import Office
-from tests.support.people import CHAIRMAN, person
+from tests.support.people import CHAIRMAN, build_person
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import RoundCase
 
@@ -33,7 +33,7 @@ AGENCY = "so-tai-chinh"
 
 
 def build_agency_officer(agency_id: str = AGENCY) -> Actor:
-    return person(f"can-bo-{agency_id}", (Role.AGENCY_OFFICER, agency_id))
+    return build_person(f"can-bo-{agency_id}", (Role.AGENCY_OFFICER, agency_id))
 
 
 async def held_and_cleared(office: Office) -> None:
@@ -46,7 +46,7 @@ async def held_and_cleared(office: Office) -> None:
     case = await office.close_hold(nomination)
     assert (case.outcome, case.clock_left) == ("hold_cleared", None)
     assert case.due_at is not None
-    await office.wait_for_notice(FIRST, "nomination_hold_closed")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_hold_closed")
     await office.pass_to_council(nomination)
 
 
@@ -130,27 +130,27 @@ async def complained_of_and_answered(office: Office) -> None:
     """A case that is over wakes for the complaint, and for its answer; the result stands."""
     nomination = await office.create_nomination_at("in_appraisal")
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.wait_for_notice(FIRST, "nomination_refused")
-    case = await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn"))
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")
+    case = await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "Hồ sơ đủ tiêu chuẩn"))
     assert (case.stage, case.reason) == ("refused", "Chưa đủ tiêu chuẩn")
     assert case.complaint is not None
     assert case.complaint.is_open
     answer = AnswerComplaint(office.standing, upheld=False, reason="Đã xem lại")
     case = await office.reopen_nomination(nomination, answer)
     assert (case.stage, case.complaint and case.complaint.upheld) == ("refused", False)
-    await office.wait_for_notice(FIRST, "complaint_answered")
-    await office.wait_for_notice(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST_UNIT, "complaint_answered")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")
 
 
 async def complained_of_rightly(office: Office) -> None:
     """A refusal was wrong: the closed case is appraised again, and passes."""
     nomination = await office.create_nomination_at("in_appraisal")
     await office.refuse(nomination, "Thiếu giấy tờ", RefusalGround.DOSSIER)
-    await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Giấy tờ đã nộp đủ"))
+    await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "Giấy tờ đã nộp đủ"))
     answer = AnswerComplaint(office.standing, upheld=True, reason="Đơn vị đã nộp đủ")
     case = await office.reopen_nomination(nomination, answer)
     assert (case.stage, case.outcome) == ("in_appraisal", "complaint_upheld")
-    await office.wait_for_notice(FIRST, "complaint_answered")
+    await office.wait_for_notice(FIRST_UNIT, "complaint_answered")
     await office.pass_to_council(nomination)
 
 
@@ -162,7 +162,7 @@ async def voted_on_afresh_after_a_complaint(office: Office) -> None:
     await office.wait_for_stage(nomination, "not_acclaimed")
     await office.wait_for_stage(other, "acclaimed")
     await office.send_to_appraisal(other)
-    await office.reopen_nomination(nomination, Complain(office.officer(FIRST), "Kiểm phiếu sai"))
+    await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "Kiểm phiếu sai"))
     await office.reopen_nomination(nomination, AnswerComplaint(office.standing, upheld=True, reason="Đúng"))
     (task,) = office.database.case_queries.list_user_tasks(office.leader, await office.now())
     assert (task.act, task.subject) == ("place_on_fresh_ballot", f"nomination:{nomination}")
@@ -186,7 +186,7 @@ async def dossier_destroyed(office: Office) -> None:
     """
     nomination = await office.create_nomination_at("in_appraisal")
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.wait_for_notice(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")
     store_dossier(office.paperwork.store)
     files = office.get_nomination(nomination).dossier
     assert all(office.paperwork.store.has(file.sha256) for file in files)
@@ -226,7 +226,7 @@ async def decided_by_the_unit(office: Office) -> None:
     """No bloc and no council: the unit's own head decides, and the unit records it."""
     nomination = await office.propose_outside_bloc(Station.UNIT_DECISION)
     assert office.get_stage(nomination) == "awaiting_unit_decision"
-    made = RecordUnitDecision(office.officer(FIRST), "12/QĐ-BDT", date(2023, 12, 29))
+    made = RecordUnitDecision(office.officer(FIRST_UNIT), "12/QĐ-BDT", date(2023, 12, 29))
     case = await office.act_on_nomination(nomination, made)
     assert (case.stage, case.outcome) == ("awarded", "awarded_by_unit")
     assert case.decision_number == "12/QĐ-BDT"

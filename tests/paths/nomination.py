@@ -8,7 +8,7 @@ from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.requests import Refuse, Resubmit, ReturnForSupplement
 from tests.factories.blanks import FLAG
 from tests.paths import over_time
-from tests.support.case_driver import DOSSIER, FIRST, SECOND, TWO_DAYS
+from tests.support.case_driver import DOSSIER, FIRST_UNIT, SECOND_UNIT, TWO_DAYS
 from tests.support.office import Office
 from tests.support.waiting import wait_until
 
@@ -27,15 +27,15 @@ async def awarded(office: Office) -> None:
     await office.grant_award(nomination)
     tally = office.get_sitting(sitting).tally
     assert (tally.lines[0].yes, tally.electorate) == (13, 15)
-    await office.wait_for_notice(FIRST, "nomination_awarded")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_awarded")
 
 
 async def returned_by_the_leader(office: Office) -> None:
     nomination = await office.create_nomination_at("in_bloc")
     await office.act_on_nomination(nomination, ReturnForSupplement(office.leader, "Thiếu số liệu"))
     assert office.get_stage(nomination) == "returned"
-    await office.wait_for_notice(FIRST, "nomination_returned")
-    again = Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_returned")
+    again = Resubmit(office.officer(FIRST_UNIT), dossier=DOSSIER, remark="Đã bổ sung")
     await office.act_on_nomination(nomination, again)
     assert office.get_stage(nomination) == "in_bloc"
     await office.put_to_vote(nomination)
@@ -48,7 +48,7 @@ async def returned_by_the_standing_body(office: Office) -> None:
     assert held.due_at is not None
     assert due is not None
     assert held.due_at < due, "the unit's own limit runs, and the appraisal's clock has stopped"
-    again = Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung")
+    again = Resubmit(office.officer(FIRST_UNIT), dossier=DOSSIER, remark="Đã bổ sung")
     resumed = await office.act_on_nomination(nomination, again)
     assert (resumed.stage, resumed.due_at) == ("in_appraisal", due)
     await office.pass_to_council(nomination)
@@ -57,12 +57,12 @@ async def returned_by_the_standing_body(office: Office) -> None:
 async def withdrawn(office: Office, nomination: str) -> None:
     await office.withdraw(nomination)
     assert office.get_stage(nomination) == "withdrawn"
-    await office.wait_for_notice(FIRST, "nomination_withdrawn")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_withdrawn")
 
 
 async def withdrawn_before_the_bloc(office: Office) -> None:
     await withdrawn(office, await office.create_nomination_at("in_bloc"))
-    again = await office.propose(FIRST)
+    again = await office.propose(FIRST_UNIT)
     assert office.get_stage(again) == "in_bloc"
 
 
@@ -113,12 +113,12 @@ async def not_acclaimed(office: Office) -> None:
     await office.cast_votes(office.officers, [])
     await office.wait_for_stage(nomination, "not_acclaimed")
     assert "0 phiếu đồng ý" in office.get_nomination(nomination).reason
-    await office.wait_for_notice(FIRST, "nomination_not_acclaimed")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_not_acclaimed")
 
 
 async def not_the_top_scorer(office: Office) -> None:
     await office.create_nomination_at("in_bloc")
-    flag = await office.propose(SECOND, FLAG)
+    flag = await office.propose(SECOND_UNIT, FLAG)
     await office.open_ballot()
     await office.wait_for_stage(flag, "not_acclaimed")
     assert "không dẫn đầu" in office.get_nomination(flag).reason
@@ -137,7 +137,7 @@ async def papers_missing_at_the_deadline(office: Office) -> None:
 @over_time
 async def quorum_missed_in_the_bloc(office: Office) -> None:
     nomination = await office.create_nomination_at("in_ballot")
-    await office.cast_votes([office.officer(FIRST)], [nomination])
+    await office.cast_votes([office.officer(FIRST_UNIT)], [nomination])
     await office.environment.sleep(TWO_DAYS)
     await office.wait_for_stage(nomination, "in_bloc")
     await office.open_ballot()
@@ -148,4 +148,4 @@ async def refused_at_appraisal(office: Office) -> None:
     nomination = await office.create_nomination_at("in_appraisal")
     await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
     assert office.get_stage(nomination) == "refused"
-    await office.wait_for_notice(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")

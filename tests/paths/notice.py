@@ -4,13 +4,13 @@ from datetime import timedelta
 
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement, Withdraw
 from tests.paths import over_time
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 
 
 async def notified_with_each_act(office: Office) -> None:
     """Whoever sees an act's result finds its notice, and gets no reminder at the same moment."""
-    unit = office.officer(FIRST)
+    unit = office.officer(FIRST_UNIT)
     nomination = await office.create_nomination_at("in_appraisal")
     assert (await office.count_notices(office.standing))["round_reported"] == 1
     await office.act_on_nomination(nomination, ReturnForSupplement(office.standing, "Thiếu biên bản"))

@@ -8,7 +8,7 @@ from suyton.domain.errors import NominationNotReady, OpinionRequired
 from suyton.domain.nomination.requests import AnswerConsultation, ConcludeOpinions, TakeBack
 from suyton.domain.rules.terms import CommendationKind
 from tests.factories.blanks import MERIT
-from tests.support.case_driver import DOSSIER, FIRST
+from tests.support.case_driver import DOSSIER, FIRST_UNIT
 from tests.support.office import Office
 
 
@@ -16,7 +16,7 @@ async def opinions_after_the_council(office: Office) -> None:
     office.change_merit_rules(opinions=(("Ban Thường vụ",), ("Ủy ban",)))
     route = office.rulebook.award(MERIT).route(CommendationKind.MERIT)
     await office.open_round()
-    nomination = await office.propose(FIRST, route=route)
+    nomination = await office.propose(FIRST_UNIT, route=route)
     await office.score_units()
     for step in (office.put_to_vote, office.endorse_in_bloc, office.send_to_appraisal, office.pass_appraisal):
         await step(nomination)
@@ -33,5 +33,5 @@ async def opinions_after_the_council(office: Office) -> None:
         await office.act_on_nomination(nomination, ConcludeOpinions(office.standing))
     await office.act_on_nomination(nomination, replace(answer, consultation_id="Ủy ban", paper=DOSSIER[2]))
     await office.act_on_nomination(nomination, ConcludeOpinions(office.standing))
-    await office.wait_for_notice(FIRST, "opinions_concluded")
+    await office.wait_for_notice(FIRST_UNIT, "opinions_concluded")
     await office.grant_award(nomination)

@@ -23,7 +23,7 @@ from suyton.domain.decision.requests import (
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadySigned, DocumentAltered, DocumentNotPrepared, WrongCertificate, WrongStage
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 from workflows.decision import DecisionWorkflow
 from workflows.messages import DecisionCase
@@ -61,7 +61,7 @@ async def signed_by_hand(office: Office) -> None:
     assert issued.capacity == "for_the_chairman"
     await correct_paper_entry(office, draft, 3128)
     assert office.get_decision(draft).issued_paper == issued.issued_paper
-    for unit, nomination in ((FIRST, first), (SECOND, second)):
+    for unit, nomination in ((FIRST_UNIT, first), (SECOND_UNIT, second)):
         await office.wait_for_notice(unit, "decision_renumbered")
         assert office.get_nomination(nomination).decision_number == "3128/QĐ-UBND"
         await office.track_run(nomination)
@@ -87,7 +87,7 @@ async def entry_annulled(office: Office) -> None:
     case = DecisionCase(office.get_decision(draft), office.rulebook, woken=True)
     await office.start_case(DecisionWorkflow.run, issued.chain, case, AnnulEntry(office.signer))
     await office.wait_for_stage((first, second), "in_signing")
-    await office.wait_for_notice(FIRST, "decision_entry_annulled")
+    await office.wait_for_notice(FIRST_UNIT, "decision_entry_annulled")
     for nomination in (first, second):
         await office.track_run(nomination)
     await office.withdraw(second)

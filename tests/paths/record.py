@@ -19,7 +19,7 @@ from suyton.domain.rules.terms import (
     Unproven,
 )
 from suyton.domain.units.organisation import Province, Unit
-from tests.support.case_driver import FIRST, INVENTED, SECOND
+from tests.support.case_driver import FIRST_UNIT, INVENTED, SECOND_UNIT
 from tests.support.office import Office
 
 RATED = Condition("rating", Measure.RATING, INVENTED, (RatingLevel.GOOD.value,))
@@ -57,7 +57,7 @@ def last_audit_facts(office: Office, nomination: str) -> dict[str, str]:
 async def appraised_with_record(office: Office) -> None:
     """The record proves the claim: it passes, and the audit log names the ground."""
     require_conditions(office, RATED, unproven=Unproven.REFUSE)
-    store_confirmed_facts(office, FIRST, Rating(2023, RatingLevel.GOOD))
+    store_confirmed_facts(office, FIRST_UNIT, Rating(2023, RatingLevel.GOOD))
     nomination = await office.create_nomination_at("in_appraisal")
     await office.pass_to_council(nomination)
     facts = last_audit_facts(office, nomination)
@@ -81,14 +81,14 @@ async def not_appraised_unproven(office: Office) -> None:
     with pytest.raises(EligibilityUnproven):
         await office.pass_appraisal(nomination)
     assert office.get_stage(nomination) == "in_appraisal"
-    store_confirmed_facts(office, FIRST, Rating(2023, RatingLevel.GOOD))
+    store_confirmed_facts(office, FIRST_UNIT, Rating(2023, RatingLevel.GOOD))
     await office.pass_to_council(nomination)
 
 
 async def not_appraised_against_the_record(office: Office) -> None:
     """The year is complete without the rating: nobody may pass it, and it is refused."""
     require_conditions(office, RATED)
-    store_confirmed_facts(office, FIRST, closed=(2023,))
+    store_confirmed_facts(office, FIRST_UNIT, closed=(2023,))
     nomination = await office.create_nomination_at("in_appraisal")
     with pytest.raises(NotEligible, match=r"rating\.not_eligible"):
         await office.pass_appraisal(nomination)
@@ -100,8 +100,8 @@ async def not_appraised_against_the_record(office: Office) -> None:
 async def refused_duplicate_achievement(office: Office) -> None:
     """An award for the deed is entered only after the proposal."""
     require_conditions(office)
-    nomination = await _claim(office, FIRST, achievement_id=DEED)
-    store_confirmed_facts(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
+    nomination = await _claim(office, FIRST_UNIT, achievement_id=DEED)
+    store_confirmed_facts(office, FIRST_UNIT, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
     with pytest.raises(NotEligible, match=r"one_reward\.not_eligible"):
         await office.pass_appraisal(nomination)
     case = await office.refuse(nomination, "Đã khen thưởng", RefusalGround.STANDARDS)
@@ -112,11 +112,11 @@ async def refused_initiative_used(office: Office) -> None:
     """Two cases with one initiative: the first that passes has it."""
     require_conditions(office, Condition("initiative", Measure.INITIATIVE, INVENTED, ("provincial",)))
     initiative = Initiative("sk-1", "Số hóa hồ sơ", "provincial", date(2023, 5, 1))
-    store_confirmed_facts(office, FIRST, initiative, closed=(2023,))
-    store_confirmed_facts(office, SECOND, initiative, closed=(2023,))
-    first = await _claim(office, FIRST, initiatives=("sk-1",))
+    store_confirmed_facts(office, FIRST_UNIT, initiative, closed=(2023,))
+    store_confirmed_facts(office, SECOND_UNIT, initiative, closed=(2023,))
+    first = await _claim(office, FIRST_UNIT, initiatives=("sk-1",))
     await office.pass_appraisal(first)
-    second = await _claim(office, SECOND, initiatives=("sk-1",))
+    second = await _claim(office, SECOND_UNIT, initiatives=("sk-1",))
     with pytest.raises(NotEligible, match=r"initiative\.not_eligible"):
         await office.pass_appraisal(second)
     case = await office.refuse(second, "Sáng kiến đã dùng", RefusalGround.STANDARDS)

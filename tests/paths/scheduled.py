@@ -14,7 +14,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailPreferences
 from suyton.domain.features.webhooks.model import EndSubscription, Subscribe
 from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, set_by
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
 from workflows.ballot_keys import BallotKeyCheckWorkflow
@@ -69,7 +69,7 @@ async def portal_told(office: Office) -> None:
 
 async def letters_sent(office: Office) -> None:
     """Whoever has opted in gets an e-mail about the scores that are awaited."""
-    accounts, officer, now = office.database.accounts, office.officer(FIRST), datetime.now(UTC)
+    accounts, officer, now = office.database.accounts, office.officer(FIRST_UNIT), datetime.now(UTC)
     accounts.save_account(Account(officer.account_id, officer.account_id, officer.name), None)
     for held in officer.appointments:
         accounts.add_appointment(officer.account_id, held)
@@ -86,4 +86,4 @@ async def reminded(office: Office) -> None:
     """A morning on which no unit applies a model."""
     handle = await office.start_workflow(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
     await handle.result()
-    assert not office.database.case_queries.list_notices(office.officer(FIRST), datetime.now(UTC)).items
+    assert not office.database.case_queries.list_notices(office.officer(FIRST_UNIT), datetime.now(UTC)).items

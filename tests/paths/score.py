@@ -13,7 +13,7 @@ from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfS
 from tests.factories.blanks import FLAG
 from tests.factories.sheets import TABLE, lines, own
 from tests.support.acting import adopting
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 
 
@@ -39,29 +39,29 @@ async def cross_check_sheet(office: Office, unit: str, by: str, checked: tuple[S
 async def adopt_sheets(office: Office, version: int) -> None:
     """Take a point from the second unit, and adopt the other sheets unchanged."""
     change = SheetLine("I.2", Decimal(19), "Hội nghị trừ một điểm")
-    finals = tuple(FinalSheet(unit, (change,) if unit == SECOND else ()) for unit in office.units)
+    finals = tuple(FinalSheet(unit, (change,) if unit == SECOND_UNIT else ()) for unit in office.units)
     await office.send_update(office.round_chain, AdoptSheets(office.leader, version, finals))
 
 
 async def scored_by_table(office: Office) -> None:
     """A second version voids the scores; three sheets are stored; only the best may have the flag."""
     await office.open_round()
-    flags = [await office.propose(unit, FLAG) for unit in (FIRST, SECOND)]
+    flags = [await office.propose(unit, FLAG) for unit in (FIRST_UNIT, SECOND_UNIT)]
     await adopt_table(office)
-    await submit_self_sheet(office, FIRST, own(0), 1)
+    await submit_self_sheet(office, FIRST_UNIT, own(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
-    notices = office.database.case_queries.list_notices(office.officer(FIRST), await office.now()).items
+    notices = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now()).items
     adopted = [one for one in notices if one.code == "score_table_adopted"]
     assert {one.facts["version"] for one in adopted} == {"1", "2"}
-    typed = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98))
+    typed = SubmitSelfScore(office.officer(FIRST_UNIT), FIRST_UNIT, Decimal(98))
     with pytest.raises(ScoredByTable):
         await office.send_update(office.round_chain, typed)
     await submit_all_self_sheets(office, 2)
     lower = own(0) | {"I.1": "57.5"}
     with pytest.raises(CriterionUnexplained):
-        await cross_check_sheet(office, FIRST, SECOND, lines(lower), 2)
-    await cross_check_sheet(office, FIRST, SECOND, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
+        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(lower), 2)
+    await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
     await adopt_sheets(office, 2)
     _check_three_sheets_stored(office)
     await office.open_ballot()
@@ -81,10 +81,10 @@ async def checked_as_assigned(office: Office) -> None:
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
     await submit_all_self_sheets(office, 1)
     with pytest.raises(CheckedByAnother):
-        await cross_check_sheet(office, FIRST, SECOND, lines(own(0)), 1)
+        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(own(0)), 1)
     lower = lines(own(0) | {"I.1": "57.5"}, {"I.1": "Một chỉ tiêu chậm"})
-    await cross_check_sheet(office, FIRST, checker[FIRST], lower, 1)
-    await cross_check_sheet(office, SECOND, checker[SECOND], lines(own(1)), 1)
+    await cross_check_sheet(office, FIRST_UNIT, checker[FIRST_UNIT], lower, 1)
+    await cross_check_sheet(office, SECOND_UNIT, checker[SECOND_UNIT], lines(own(1)), 1)
     await adopt_sheets(office, 1)
     now = await office.now()
 
@@ -93,11 +93,11 @@ async def checked_as_assigned(office: Office) -> None:
         fact_names = ("unit", "before", "after", "reason")
         return [tuple(one.facts[name] for name in fact_names if name in one.facts) for one in every if one.code == code]
 
-    assert told(checker[FIRST], "check_assigned") == [(FIRST,)]
-    assert told(FIRST, "score_checked") == [("99.0", "98.5", "I.1: Một chỉ tiêu chậm")]
-    assert told(SECOND, "score_checked") == []
-    assert told(FIRST, "score_adopted") == []
-    assert told(SECOND, "score_adopted") == [("98.0", "97.0", "I.2: Hội nghị trừ một điểm")]
+    assert told(checker[FIRST_UNIT], "check_assigned") == [(FIRST_UNIT,)]
+    assert told(FIRST_UNIT, "score_checked") == [("99.0", "98.5", "I.1: Một chỉ tiêu chậm")]
+    assert told(SECOND_UNIT, "score_checked") == []
+    assert told(FIRST_UNIT, "score_adopted") == []
+    assert told(SECOND_UNIT, "score_adopted") == [("98.0", "97.0", "I.2: Hội nghị trừ một điểm")]
 
 
 def _check_three_sheets_stored(office: Office) -> None:
@@ -115,6 +115,6 @@ def _check_three_sheets_stored(office: Office) -> None:
     ):
         assert stored is not None
         sheet = sheets[stored.sha256]
-        assert (sheet.kind, sheet.sha256, sheet.unit_id) == (kind, stored.sha256, FIRST)
+        assert (sheet.kind, sheet.sha256, sheet.unit_id) == (kind, stored.sha256, FIRST_UNIT)
     assert first.cross_sheet is not None
     assert sheets[first.cross_sheet.sha256].lines[0].reason == "Một chỉ tiêu chậm"

@@ -8,7 +8,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import CaseHeld, NotASeat, NotAuthorised
 from suyton.domain.units.organisation import Seat
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 from tests.support.people import member
 from workflows.messages import VotersLeft
@@ -46,7 +46,7 @@ async def held_at_the_report(office: Office) -> None:
     case = office.get_nomination(nomination)
     assert case.outcome == "held_at_report"
     assert "chưa có kết luận" in case.reason
-    await office.wait_for_notice(FIRST, "nomination_not_acclaimed")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_not_acclaimed")
 
 
 async def put_off_twice(office: Office) -> None:

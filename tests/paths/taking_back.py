@@ -8,7 +8,7 @@ from suyton.domain.errors import ActedOnSince
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, Resubmit, ReturnForSupplement, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import AddItems, CorrectPresence, RecordOpinion, TakeBackSittingAct
-from tests.support.case_driver import DOSSIER, FIRST
+from tests.support.case_driver import DOSSIER, FIRST_UNIT
 from tests.support.office import Office
 
 
@@ -34,9 +34,9 @@ async def returned_by_mistake(office: Office) -> None:
     await office.send_update(chain, back)
     await office.send_update(chain, TakeBack(office.standing))
     assert office.get_stage(nomination) == "in_appraisal"
-    await office.wait_for_notice(FIRST, "act_taken_back")
+    await office.wait_for_notice(FIRST_UNIT, "act_taken_back")
     await office.send_update(chain, back)
-    await office.send_update(chain, Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung"))
+    await office.send_update(chain, Resubmit(office.officer(FIRST_UNIT), dossier=DOSSIER, remark="Đã bổ sung"))
     with pytest.raises(ActedOnSince):
         await office.act_on_nomination(nomination, TakeBack(office.standing))
 
@@ -45,10 +45,10 @@ async def refused_by_mistake(office: Office) -> None:
     """The case was over, and goes on as if nothing had been."""
     nomination = await office.create_nomination_at("in_appraisal")
     await office.act_on_nomination(nomination, Refuse(office.standing, "Không đúng đối tượng"))
-    await office.wait_for_notice(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST_UNIT, "nomination_refused")
     await office.reopen_nomination(nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
     assert office.get_stage(nomination) == "in_appraisal"
-    await office.wait_for_notice(FIRST, "act_taken_back")
+    await office.wait_for_notice(FIRST_UNIT, "act_taken_back")
     await office.pass_to_council(nomination)
 
 

@@ -12,7 +12,7 @@ from suyton.domain.nomination.requests import ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendScoring, ReportRound
 from suyton.domain.units.organisation import BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.factories.blanks import MERIT
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 from tests.support.people import LONG_AGO
 
@@ -24,31 +24,31 @@ async def renamed_before_the_signature(office: Office) -> None:
     decision = await office.put_in_draft(nomination)
     now = await office.now()
     name = UnitName("Sở Dân tộc và Tôn giáo", now.astimezone(HANOI).date(), "12/NQ-HĐND")
-    office.database.units.rename_unit(FIRST, name, office.standing, "renamed", now)
+    office.database.units.rename_unit(FIRST_UNIT, name, office.standing, "renamed", now)
     await office.sign_and_issue(decision)
     await office.wait_for_stage(nomination, "awarded")
     (recipient,) = office.get_decision(decision).recipients
     assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
     assert recipient.name_at_achievement == "Ban Dân tộc"
-    assert office.get_nomination(nomination).unit_name == FIRST
+    assert office.get_nomination(nomination).unit_name == FIRST_UNIT
 
 
 async def merged_and_carried_on(office: Office) -> None:
     """An officer of the successor withdraws what the merged unit had proposed."""
     store_province(office)
     await office.open_round()
-    nomination = await office.propose(FIRST)
-    request = Withdraw(create_officer(office, SECOND), "Đơn vị đã sáp nhập")
+    nomination = await office.propose(FIRST_UNIT)
+    request = Withdraw(create_officer(office, SECOND_UNIT), "Đơn vị đã sáp nhập")
     with pytest.raises(NotAuthorised):
         await office.send_update(f"nomination:{nomination}", request)
     now = await office.now()
     yesterday = now.astimezone(HANOI).date() - timedelta(days=1)
-    ending = UnitEnding(yesterday, "7/NQ-HĐND", SECOND)
-    office.database.units.merge_or_dissolve(FIRST, ending, office.standing, "merged", now)
-    await office.act_on_nomination(nomination, Withdraw(create_officer(office, SECOND), "Đơn vị đã sáp nhập"))
+    ending = UnitEnding(yesterday, "7/NQ-HĐND", SECOND_UNIT)
+    office.database.units.merge_or_dissolve(FIRST_UNIT, ending, office.standing, "merged", now)
+    await office.act_on_nomination(nomination, Withdraw(create_officer(office, SECOND_UNIT), "Đơn vị đã sáp nhập"))
     assert office.get_stage(nomination) == "withdrawn"
     entered = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")[-1].entry
-    assert (entered.account_id, entered.on_behalf_of) == (SECOND, FIRST)
+    assert (entered.account_id, entered.on_behalf_of) == (SECOND_UNIT, FIRST_UNIT)
 
 
 async def led_by_the_year(office: Office) -> None:
@@ -57,7 +57,7 @@ async def led_by_the_year(office: Office) -> None:
     leader, next_leader = (create_officer(office, unit) for unit in (office.units[3], office.units[4]))
     office.year_leader = leader
     await office.open_round()
-    nomination = await office.propose(FIRST, MERIT)
+    nomination = await office.propose(FIRST_UNIT, MERIT)
     extension = ExtendScoring(next_leader, await office.time_from_now(days=30), "Chậm")
     with pytest.raises(NotAuthorised):
         await office.send_update(office.round_chain, extension)
@@ -71,12 +71,12 @@ def store_province(office: Office) -> None:
     """Store the province, its units under other names than their ids, and the bloc's two years."""
     organisation = office.database.organisation
     organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
-    names = {FIRST: "Ban Dân tộc", SECOND: "Sở Văn hóa"}
+    names = {FIRST_UNIT: "Ban Dân tộc", SECOND_UNIT: "Sở Văn hóa"}
     for unit_id in office.units:
         organisation.save_unit(Unit(unit_id, names.get(unit_id, f"Đơn vị {unit_id}")))
     leader, deputy = office.units[3], office.units[4]
-    organisation.save_bloc_year(BlocYear(office.bloc, 2023, leader, FIRST, office.units))
-    organisation.save_bloc_year(BlocYear(office.bloc, 2024, deputy, FIRST, office.units))
+    organisation.save_bloc_year(BlocYear(office.bloc, 2023, leader, FIRST_UNIT, office.units))
+    organisation.save_bloc_year(BlocYear(office.bloc, 2024, deputy, FIRST_UNIT, office.units))
 
 
 def create_officer(office: Office, unit_id: str) -> Actor:

@@ -11,7 +11,7 @@ from suyton.domain.round.bloc_round import check_may_propose
 from suyton.domain.round.requests import LaunchYear, OpenScoring, Register, ReviewYear
 from tests.factories.blanks import FLAG, MERIT
 from tests.paths import over_time
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 
 
@@ -26,7 +26,7 @@ async def begun_with_a_plan(office: Office) -> None:
     await office.environment.sleep(timedelta(days=45))
     notices = [(await office.count_notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
     assert notices == [2, 1, 1, 1, 1]
-    late = Register(office.officer(FIRST), FIRST, (MERIT,), "Không có hồ sơ quá hạn")
+    late = Register(office.officer(FIRST_UNIT), FIRST_UNIT, (MERIT,), "Không có hồ sơ quá hạn")
     with pytest.raises(ReasonMissing):
         await office.send_update(office.round_chain, late)
     await office.send_update(office.round_chain, replace(late, reason="Mới kiện toàn lãnh đạo"))
@@ -35,13 +35,13 @@ async def begun_with_a_plan(office: Office) -> None:
     assert (await office.count_notices(office.leader))["review_awaited"] == 1
     await office.send_update(office.round_chain, ReviewYear(office.leader, "Tám đơn vị đạt tiến độ"))
     with pytest.raises(WrongStage):
-        check_may_propose(office.round, SECOND)
+        check_may_propose(office.round, SECOND_UNIT)
     await office.send_update(office.round_chain, OpenScoring(office.leader, await office.time_from_now(days=10)))
-    assert (await office.count_notices(office.officer(FIRST)))["scoring_opened"] == 1
-    nomination = await office.propose(FIRST)
+    assert (await office.count_notices(office.officer(FIRST_UNIT)))["scoring_opened"] == 1
+    nomination = await office.propose(FIRST_UNIT)
     await office.score_units()
     await office.put_to_vote(nomination)
-    line = office.round.line(FIRST)
+    line = office.round.line(FIRST_UNIT)
     assert line.registration is not None
     assert line.registration.award_ids == (MERIT,)
     assert line.final_score == 98

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import KINDS, do_with_retries, format_days_ahead, sign_in_client
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 FILES = Path(__file__).with_name("files")
@@ -113,9 +113,9 @@ class Province:
         return decision
 
     async def read_paper(self, case, name, folder="drawn"):
-        answer = await self.office.ask(f"{case}/{folder}/{name}")
+        answer = await self.office.get(f"{case}/{folder}/{name}")
         assert answer.is_success, answer.text
-        return text_of(answer.content)
+        return read_pdf_text(answer.content)
 
     async def launch_movement(self, name):
         """Launch the movement of a file; return its path and the file's content."""

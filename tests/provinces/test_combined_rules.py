@@ -4,7 +4,7 @@ import pytest
 
 from tests.api.callers import do_with_retries, format_days_ahead
 from tests.fixtures.province import province_file
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 
@@ -40,7 +40,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in cases]
     assert stages == ["acclaimed", "not_acclaimed"]
     assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
-    assert "năm học 2022-2023" in text_of((await leader.ask(f"{round_}/papers/bloc_minutes")).content)
+    assert "năm học 2022-2023" in read_pdf_text((await leader.get(f"{round_}/papers/bloc_minutes")).content)
 
     await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
     await province.wait_until_past(cases[0], "acclaimed")

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from tests.api.callers import KINDS, MERIT, read_problem
-from tests.pages.features.history_import.importing import paste
+from tests.pages.features.history_import.importing import build_pasted_table
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.provinces.province import PASSING, YEAR, get_id
@@ -45,7 +45,7 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     office, proposal = province.office, {"award_id": "outstanding_citizen", "year": YEAR}
     holders = [("Đỗ Văn Cũ", 2015), *((f"Phạm Văn {name}", YEAR) for name in "ABCDEGHIK")]
     rows = (f"{name}||Sở Y tế|{year}|Công dân Thủ đô ưu tú|1/QĐ-UBND||UBND tỉnh|" for name, year in holders)
-    imported = await office.open_case("/history-imports", {"pasted": paste(*rows)})
+    imported = await office.open_case("/history-imports", {"pasted": build_pasted_table(*rows)})
     await province.wait_until_past(f"/history-imports/{imported}", "history_importing")
 
     late = await province.send_proposal(UNIT, **proposal, **nominee("Vũ Văn Mất"), is_posthumous=True)

@@ -25,7 +25,7 @@ from suyton.domain.round.score_table import FinalScore
 from suyton.domain.rules.terms import CommendationKind, Route, Station
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.blanks import MERIT, blank_nomination, blank_round, pack_of
-from tests.support.case_driver import DOSSIER, FIRST, INVENTED, CaseDriver
+from tests.support.case_driver import DOSSIER, FIRST_UNIT, INVENTED, CaseDriver
 from tests.support.people import LONG_AGO
 from workflows.base import ids
 from workflows.bloc_round import BlocRoundWorkflow
@@ -72,7 +72,7 @@ class BlocDriver(CaseDriver):
         return nomination.id
 
     async def propose_outside_bloc(
-        self, *route: Station, unit: str = FIRST, kind: CommendationKind = CommendationKind.SUDDEN, **fields: Any
+        self, *route: Station, unit: str = FIRST_UNIT, kind: CommendationKind = CommendationKind.SUDDEN, **fields: Any
     ) -> str:
         """Propose a unit for a certificate whose route has only these stations."""
         self.change_merit_rules(routes=(Route(kind, route, INVENTED),))

@@ -32,14 +32,14 @@ from suyton.ports.repositories import DocumentStore
 from tests.factories.blanks import MERIT
 from tests.fixtures.province import load_rule_packs
 from tests.support.acting import act_of
-from tests.support.people import CHAIRMAN, person
+from tests.support.people import CHAIRMAN, build_person
 from tests.support.waiting import wait_until
 from workflows.base import ids
 from workflows.messages import NominationCase
 from workflows.nomination import NominationWorkflow
 
 UNITS = ("ban-dan-toc", "so-van-hoa", "so-lao-dong", "so-giao-duc", "so-khoa-hoc")
-FIRST, SECOND = UNITS[:2]
+FIRST_UNIT, SECOND_UNIT = UNITS[:2]
 FOREVER = 100_000
 """A history limit that no test reaches."""
 
@@ -119,7 +119,7 @@ class CaseDriver:
 
     def officer(self, unit: str) -> Actor:
         """Return the user who acts for a unit."""
-        return person(unit, (Role.UNIT_OFFICER, unit))
+        return build_person(unit, (Role.UNIT_OFFICER, unit))
 
     @property
     def officers(self) -> list[Actor]:
@@ -128,7 +128,9 @@ class CaseDriver:
     @property
     def leader(self) -> Actor:
         """Return the user who acts for the leader unit, which is the fourth."""
-        return self.year_leader or person("leader", (Role.BLOC_LEADER, self.bloc), (Role.UNIT_OFFICER, self.units[3]))
+        return self.year_leader or build_person(
+            "leader", (Role.BLOC_LEADER, self.bloc), (Role.UNIT_OFFICER, self.units[3])
+        )
 
     # --- acts ----------------------------------------------------------------------------------
 

@@ -19,9 +19,9 @@ from playwright.async_api import Browser, async_playwright
 
 from suyton.process import find_free_port
 from tests.fixtures.browser import QUIET
-from tests.pages.signing_in import enter
+from tests.pages.signing_in import sign_in_browser
 from tests.support import binaries
-from tests.support.servers.processes import STOP_SECONDS, Processes, suyton
+from tests.support.servers.processes import STOP_SECONDS, Processes, build_suyton_command
 
 FOLDER = Path(__file__).parents[2] / "docs" / "pictures"
 LANGUAGES = {"en": "en-GB", "vi": "vi-VN"}
@@ -64,7 +64,7 @@ async def take_all(site: str) -> None:
 async def take(chromium: Browser, site: str, locale: str, login: str, where: str, window: tuple[int, int]) -> bytes:
     width, height = window
     page = await chromium.new_page(base_url=site, locale=locale, viewport={"width": width, "height": height})
-    await enter(page, login)
+    await sign_in_browser(page, login)
     if where.startswith("/"):
         await page.goto(where)
     else:
@@ -88,7 +88,7 @@ def demonstration() -> Iterator[str]:
     with tempfile.TemporaryDirectory() as folder:
         home, port = Path(folder) / "var", find_free_port()
         processes = Processes(Path(folder))
-        processes.start("serve", suyton("serve", "--port", str(port), "--var", str(home)))
+        processes.start("serve", build_suyton_command("serve", "--port", str(port), "--var", str(home)))
         try:
             until = time.monotonic() + STORY_SECONDS
             while not (home / "story-played").exists():

@@ -18,6 +18,6 @@ async def build_app(database: Database, folder: Path, papers: DecisionPapers | N
     return application(build_test_settings(folder, **settings), database, client, papers)
 
 
-def visit(app: FastAPI, base_url: str = "http://service.test", **more: Any) -> httpx.AsyncClient:
+def open_http_client(app: FastAPI, base_url: str = "http://service.test", **more: Any) -> httpx.AsyncClient:
     """A browser's worth of cookies, not signed in."""
     return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=base_url, **more)

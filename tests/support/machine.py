@@ -11,7 +11,7 @@ from suyton.demo import province, signing
 from suyton.demo.province_file import read_province_file
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
-from tests.support.servers.processes import Processes, answers, processes, suyton, temporal_server
+from tests.support.servers.processes import Processes, build_suyton_command, processes, temporal_server, wait_for_answer
 from tests.support.waiting import PATIENCE_SECONDS
 
 
@@ -55,7 +55,7 @@ class Machine:
                 trust=self.folder / "trust",
             )
         self.start_temporal()
-        self._started.start("api", suyton("api"))
+        self._started.start("api", build_suyton_command("api"))
         self.start_worker()
         self.await_temporal()
 
@@ -66,13 +66,13 @@ class Machine:
     def start_worker(self, *stricken: str) -> None:
         """Start a worker; with arguments for tests.support.servers.stricken_worker, one that fails there."""
         arguments = ["-m", "tests.support.servers.stricken_worker", *stricken] if stricken else []
-        command = suyton("worker")
+        command = build_suyton_command("worker")
         self._started.start("worker", [command[0], *arguments] if arguments else command)
 
     def start_api(self) -> None:
         """Start it again and wait until it serves."""
-        self._started.start("api", suyton("api"))
-        answers(f"{self.base_url}/health/live")
+        self._started.start("api", build_suyton_command("api"))
+        wait_for_answer(f"{self.base_url}/health/live")
 
     def kill(self, name: str) -> None:
         """SIGKILL for ``worker``, ``api`` or ``temporal``."""
@@ -83,7 +83,7 @@ class Machine:
         self._started.await_death(name, seconds)
 
     def await_temporal(self) -> None:
-        answers(f"{self.base_url}/health/ready", expected={"engine": "ok"})
+        wait_for_answer(f"{self.base_url}/health/ready", expected={"engine": "ok"})
 
     def run(self, *arguments: str) -> tuple[int, str]:
         """What a ``suyton`` command says."""

@@ -33,7 +33,7 @@ from suyton.ports.documents import SEAL, SIGNATURE
 from tests.factories.blanks import MERIT, blank_decision, blank_sitting
 from tests.support.bloc_driver import BlocDriver
 from tests.support.papers.plain_papers import certificate_of, plain_paperwork, signed_by
-from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
+from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING_OFFICER, member
 from tests.support.waiting import wait_until
 from workflows.decision import DecisionWorkflow
 from workflows.messages import DecisionCase, SittingCase
@@ -44,7 +44,7 @@ from workflows.sitting import SittingWorkflow
 class Office(BlocDriver):
     """A bloc, and the province above it."""
 
-    standing: Actor = STANDING
+    standing: Actor = STANDING_OFFICER
     secretary: Actor = SECRETARY
     signer: Actor = SIGNER
     clerk: Actor = CLERK

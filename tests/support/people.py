@@ -14,7 +14,7 @@ class Anyone(Actor):
         return Appointment(role, scope_id, LONG_AGO)
 
 
-def person(account_id: str, *roles: tuple[Role, str]) -> Actor:
+def build_person(account_id: str, *roles: tuple[Role, str]) -> Actor:
     """Someone who has held these roles at these scopes since long ago."""
     held = tuple(Appointment(role, scope_id, LONG_AGO) for role, scope_id in roles)
     return Actor(account_id, account_id, held)
@@ -22,12 +22,12 @@ def person(account_id: str, *roles: tuple[Role, str]) -> Actor:
 
 def member(number: int) -> Actor:
     """The council's member of this number."""
-    return person(f"uy-vien-{number:02}", (Role.COUNCIL_MEMBER, "hoi-dong"))
+    return build_person(f"uy-vien-{number:02}", (Role.COUNCIL_MEMBER, "hoi-dong"))
 
 
-STANDING = person("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
-SECRETARY = person("thu-ky", (Role.COUNCIL_SECRETARY, "hoi-dong"))
-CHAIRMAN = person("chu-tich", (Role.CHAIRMAN, "bac-kan"))
-SIGNER = person("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
-CLERK = person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
-ADMINISTRATOR = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+STANDING_OFFICER = build_person("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+SECRETARY = build_person("thu-ky", (Role.COUNCIL_SECRETARY, "hoi-dong"))
+CHAIRMAN = build_person("chu-tich", (Role.CHAIRMAN, "bac-kan"))
+SIGNER = build_person("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
+CLERK = build_person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+ADMINISTRATOR = build_person("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))

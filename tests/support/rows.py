@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 
-def each_of(rows: Mapping[str, Sequence[Any]]) -> Callable[[Callable[..., None]], Callable[[], None]]:
+def check_each_row(rows: Mapping[str, Sequence[Any]]) -> Callable[[Callable[..., None]], Callable[[], None]]:
     """Run a check on every row, and report each failing row by its name."""
 
     def of_all(check: Callable[..., None]) -> Callable[[], None]:

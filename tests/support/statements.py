@@ -7,7 +7,7 @@ from sqlalchemy import Engine, event
 
 
 @contextmanager
-def sent_to(engine: Engine) -> Iterator[list[str]]:
+def capture_statements(engine: Engine) -> Iterator[list[str]]:
     """The statements sent while the block runs, in their order."""
     sent: list[str] = []
 

@@ -44,7 +44,7 @@ def unguarded(database: Database) -> Iterator[Connection]:
         yield connection
 
 
-def tamper(database: Database, *statements: str, **values: object) -> None:
+def tamper_with_database(database: Database, *statements: str, **values: object) -> None:
     """Run SQL; ``:json`` stands for the type in which a state can be put back from its text."""
     kind = "JSONB" if database.engine.dialect.name == "postgresql" else "TEXT"
     with unguarded(database) as connection:

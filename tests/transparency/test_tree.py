@@ -35,7 +35,7 @@ ROOTS = (
 """The eight leaves of Certificate Transparency's reference implementation, and their trees."""
 
 
-def tree_of(leaves: Hashes, size: int | None = None) -> MerkleTree:
+def build_tree(leaves: Hashes, size: int | None = None) -> MerkleTree:
     """A tree over these hashes of leaves, or over the first of them."""
     size = len(leaves) if size is None else size
 
@@ -54,16 +54,16 @@ MANY = [hash_leaf(number.to_bytes(4)) for number in range(70_000)]
 
 @pytest.mark.parametrize("size", range(1, 9))
 def test_the_published_trees_come_to_the_published_roots(size):
-    assert tree_of(HASHES, size).compute_root_hash().hex() == ROOTS[size - 1]
+    assert build_tree(HASHES, size).compute_root_hash().hex() == ROOTS[size - 1]
 
 
 def test_an_empty_tree_is_the_hash_of_nothing():
-    assert tree_of([]).compute_root_hash() == EMPTY_ROOT == merkle.merkle_root([])
+    assert build_tree([]).compute_root_hash() == EMPTY_ROOT == merkle.merkle_root([])
 
 
 def test_every_proof_of_small_trees_is_the_other_implementations():
     for size in range(1, 34):
-        tree, leaves = tree_of(MANY, size), MANY[:size]
+        tree, leaves = build_tree(MANY, size), MANY[:size]
         assert tree.compute_root_hash() == merkle.merkle_root(leaves)
         for index in range(size):
             assert tree.build_inclusion_proof(index) == merkle.inclusion_proof(index, leaves)
@@ -71,17 +71,19 @@ def test_every_proof_of_small_trees_is_the_other_implementations():
         for old in range(1, size + 1):
             path = tree.build_consistency_proof(old)
             assert path == merkle.consistency_proof(old, leaves)
-            check_consistency_proof(old, tree_of(MANY, old).compute_root_hash(), size, tree.compute_root_hash(), path)
+            check_consistency_proof(
+                old, build_tree(MANY, old).compute_root_hash(), size, tree.compute_root_hash(), path
+            )
 
 
 @pytest.mark.parametrize("size", [255, 256, 257, 511, 512, 65_535, 65_536, 65_537, 70_000])
 def test_tiles_of_several_levels_hold_the_same_tree(size):
-    tree, leaves = tree_of(MANY, size), MANY[:size]
+    tree, leaves = build_tree(MANY, size), MANY[:size]
     assert tree.compute_root_hash() == merkle.merkle_root(leaves)
     for index in {0, 255, size // 2, size - 1} - {size}:
         merkle.verify_inclusion(index, size, MANY[index], tree.build_inclusion_proof(index), tree.compute_root_hash())
     for old, new in pairwise(sorted({1, 128, 255, size // 3, size - 1, size})):
-        later, earlier = tree_of(MANY, new), tree_of(MANY, old).compute_root_hash()
+        later, earlier = build_tree(MANY, new), build_tree(MANY, old).compute_root_hash()
         merkle.verify_consistency(old, earlier, new, later.compute_root_hash(), later.build_consistency_proof(old))
 
 
@@ -89,7 +91,7 @@ def test_tiles_of_several_levels_hold_the_same_tree(size):
 def test_a_proof_with_anything_changed_is_refused(data):
     size = data.draw(some.integers(2, 600))
     old = data.draw(some.integers(1, size - 1))
-    tree, earlier = tree_of(MANY, size), tree_of(MANY, old).compute_root_hash()
+    tree, earlier = build_tree(MANY, size), build_tree(MANY, old).compute_root_hash()
     path, way = tree.build_inclusion_proof(old), tree.build_consistency_proof(old)
     for changed in _changed(path, data.draw(some.integers(0, 30))):
         with pytest.raises(ProofFault):
@@ -117,7 +119,7 @@ def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
 
 
 def test_a_tree_does_not_shrink_and_grows_from_nothing():
-    root = tree_of(HASHES).compute_root_hash()
+    root = build_tree(HASHES).compute_root_hash()
     check_consistency_proof(0, EMPTY_ROOT, 8, root, [])
     for old, before in ((9, root), (0, root), (8, EMPTY_ROOT)):
         with pytest.raises(ProofFault):

@@ -75,14 +75,14 @@ from tests.domain.cases import (
     NOW,
     OTHER_UNIT,
     UNIT,
-    assignment,
     build_actor,
+    build_assignment,
+    build_decision,
     build_nomination,
     build_round,
     build_rulebook,
-    decision,
-    line,
-    sitting,
+    build_score_line,
+    build_sitting,
 )
 from tests.factories.act_samples import prepare_case
 
@@ -149,7 +149,7 @@ def nomination_notices() -> list[Notice]:
 
 
 def decision_notices() -> list[Notice]:
-    about = DecisionNotices(replace(decision(), stage=DecisionStage.IN_SIGNING), NOW)
+    about = DecisionNotices(replace(build_decision(), stage=DecisionStage.IN_SIGNING), NOW)
     others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
         *about.list_reminders(),
@@ -159,9 +159,9 @@ def decision_notices() -> list[Notice]:
 
 
 def round_notices() -> list[Notice]:
-    scored = line(UNIT, self_score="90", cross="89", final="88")
+    scored = build_score_line(UNIT, self_score="90", cross="89", final="88")
     scored = replace(scored, checker=OTHER_UNIT, cross_checked_by=OTHER_UNIT)
-    round_ = build_round(scores=(scored, line(OTHER_UNIT)))
+    round_ = build_round(scores=(scored, build_score_line(OTHER_UNIT)))
     round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
     about, voting = RoundNotices(round_, NOW), RoundNotices(replace(round_, stage=RoundStage.BALLOTING), NOW)
     tied = [
@@ -198,7 +198,7 @@ def round_notices() -> list[Notice]:
 
 
 def sitting_notices() -> list[Notice]:
-    meeting = replace(sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
+    meeting = replace(build_sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
     about = SittingNotices(meeting, NOW)
     convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
     added = tuple(one.nomination_id for one in meeting.agenda)
@@ -227,7 +227,7 @@ def exemplar_notices():
 
 
 def assignment_notices():
-    entered = replace(assignment(), paper=PaperAssignment("15/QĐ-UBND", NOW.date()))
+    entered = replace(build_assignment(), paper=PaperAssignment("15/QĐ-UBND", NOW.date()))
     ended = revoke_assignment(entered, Act("k", build_actor(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
     for tag in (ENTERED, ENDED):
         step = replace(ended, entry=replace(ended.entry, tag=tag))
@@ -235,7 +235,7 @@ def assignment_notices():
 
 
 def signer_notices():
-    before = replace(decision(), stage=DecisionStage.IN_SIGNING, dated_on=NOW.date())
+    before = replace(build_decision(), stage=DecisionStage.IN_SIGNING, dated_on=NOW.date())
     step = strike_nomination(before, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm"))
     for row in PROCEDURE.transitions:
         after = replace(step.state, signer_id="another")
@@ -243,7 +243,7 @@ def signer_notices():
 
 
 def member_notices():
-    convened, voting = sitting(SittingStage.CONVENED), sitting(SittingStage.VOTING)
+    convened, voting = build_sitting(SittingStage.CONVENED), build_sitting(SittingStage.VOTING)
     step = cases.apply_request(convened, Cancel(build_actor(Role.COUNCIL_SECRETARY), "Trùng lịch"))
     entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.build_document("other")),))
     for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
@@ -279,13 +279,13 @@ def round_and_decision_announcements():
     yield from announce_round(larger, Step(scoring, replace(entry, tag=MEMBERS_CHANGED)))
     yield from announce_round(larger, Step(larger, replace(entry, facts={"unranked": "x", "corrected_scores": "x"})))
     for stage in (DecisionStage.IN_SIGNING, DecisionStage.SIGNED):
-        sent_back = replace(decision(), stage=DecisionStage.SENT_BACK)
-        yield from announce_decision(replace(decision(), stage=stage), Step(sent_back, entry))
+        sent_back = replace(build_decision(), stage=DecisionStage.SENT_BACK)
+        yield from announce_decision(replace(build_decision(), stage=stage), Step(sent_back, entry))
 
 
 def substitute_notices():
     facts = {"begins_on": "2026-01-05", "ends_on": "2026-01-09", "in_place_of": "lan"}
-    step = cases.apply_request(sitting(SittingStage.CONVENED), Cancel(build_actor(Role.COUNCIL_SECRETARY), "x"))
+    step = cases.apply_request(build_sitting(SittingStage.CONVENED), Cancel(build_actor(Role.COUNCIL_SECRETARY), "x"))
     entry = replace(step.entry, facts=facts)
     lan, mai = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
     yield from build_absence_notices(entry, lan, mai)
@@ -296,7 +296,7 @@ def substitute_notices():
 
 
 def some_entry():
-    draft = replace(decision(), stage=DecisionStage.IN_SIGNING)
+    draft = replace(build_decision(), stage=DecisionStage.IN_SIGNING)
     return strike_nomination(draft, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm")).entry
 
 
@@ -331,8 +331,8 @@ def test_every_notice_says_a_whole_sentence():
         *round_notices(),
         *sitting_notices(),
         *build_movement_invitations(MOVEMENT, [UNIT], NOW),
-        make_signer_unable_notice(decision(), NOW),
-        make_clerk_print_request_notice(replace(decision(), due_at=NOW), NOW),
+        make_signer_unable_notice(build_decision(), NOW),
+        make_clerk_print_request_notice(replace(build_decision(), due_at=NOW), NOW),
         *exemplar_notices(),
         *assignment_notices(),
         *signer_notices(),
@@ -344,7 +344,7 @@ def test_every_notice_says_a_whole_sentence():
         *service_notices(),
         make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), 2),
         *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
-        make_undo_notice(some_entry(), some_entry(), decision().title),
+        make_undo_notice(some_entry(), some_entry(), build_decision().title),
     ]
     for notice in sent:
         for language in LANGUAGES:

@@ -37,7 +37,7 @@ def placeholders(sentence: str) -> set[tuple[str, str]]:
     return {(name, "" if "|" in spec or spec == "number" else spec) for name, spec in found}
 
 
-def missing(language: Language, keys: set[str]) -> set[str]:
+def find_missing_keys(language: Language, keys: set[str]) -> set[str]:
     return {key for key in keys if not WORDING.has_message(language, key)}
 
 
@@ -69,7 +69,7 @@ def test_no_sentence_is_empty_and_every_character_is_composed():
 def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
     codes = {stage.value for stages in STAGES for stage in stages}
     required = {f"stage.{reader}.{code}" for code in codes for reader in ("office", "unit")}
-    assert missing(language, required) == set()
+    assert find_missing_keys(language, required) == set()
 
 
 @both_languages
@@ -81,13 +81,13 @@ def test_every_act_role_choice_and_result_has_a_name(language):
     required |= {f"result.{result.value}" for result in LineResult}
     required |= {f"post.{post}" for post in ("chair", "vice_chair", "member")}
     required |= {f"capacity.{capacity}" for capacity in ("chairman", "for_the_chairman")}
-    assert missing(language, required) == set()
+    assert find_missing_keys(language, required) == set()
 
 
 @both_languages
 def test_every_act_in_the_audit_log_has_a_name(language):
     tags = {kind for kinds in EVENT_TYPES.values() for kind in kinds}
-    assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
+    assert find_missing_keys(language, {f"tag.{tag}" for tag in tags}) == set()
 
 
 def conditions(award: AwardRule) -> list[Condition]:
@@ -103,7 +103,7 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
         kinds |= {kind for ground in award.grounds for kind in ground.evidence}
         kinds |= {kind for condition in conditions(award) for kind in condition.evidence}
     assert kinds
-    assert missing(language, {f"paper.{kind}" for kind in kinds}) == set()
+    assert find_missing_keys(language, {f"paper.{kind}" for kind in kinds}) == set()
 
 
 @both_languages
@@ -112,7 +112,7 @@ def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
     keys = {f"{named[one.measure]}.{code}" for one in all_conditions if one.measure in named for code in one.any_of}
     assert len(keys) > len(named)
-    assert missing(language, keys) == set()
+    assert find_missing_keys(language, keys) == set()
 
 
 def read_pages(code: Iterable[Path]) -> str:
@@ -131,7 +131,7 @@ def test_every_key_that_pages_and_templates_use_exists(language):
     keys = keys_in(read_pages((ROOT / "api" / "pages").rglob("*.py")))
     keys |= {f"noun.{case_type}" for case_type in ("nomination", "round", "ballot", "sitting", "decision")}
     assert len(keys) > 100
-    assert missing(language, keys) == set()
+    assert find_missing_keys(language, keys) == set()
 
 
 def test_no_page_sentence_lies_unused():

@@ -8,7 +8,7 @@ from temporalio.service import RPCError
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError
 from tests.support.office import Office
-from tests.support.people import person
+from tests.support.people import build_person
 from workflows.base.ids import build_update_id
 
 
@@ -31,4 +31,4 @@ async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> st
 
 async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[str]:
     """Count each kind of notice that was sent to the holders of a role."""
-    return await office.count_notices(person("reader", (role, scope_id)))
+    return await office.count_notices(build_person("reader", (role, scope_id)))

@@ -24,9 +24,9 @@ from suyton.domain.units.organisation import UnitName
 from tests.factories.blanks import MERIT
 from tests.fixtures.offices import run_office
 from tests.paths.unit import store_province
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
-from tests.support.people import CHAIRMAN, LONG_AGO, person
+from tests.support.people import CHAIRMAN, LONG_AGO, build_person
 from workflows.messages import NominationCase
 from workflows.nomination import NominationWorkflow
 
@@ -110,7 +110,7 @@ async def reassigned(office: Office, decision: str) -> None:
     office.revoke_assignment(now - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
         await office.sign_and_issue(decision)
-    office.signer = person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
+    office.signer = build_person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
     assignment = Assignment("pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO)
     office.database.accounts.record_signing_assignment(assignment, CHAIRMAN, "given-2", now)
     other = Reassign(office.standing, office.signer.account_id, "Hết phân công", office.signer.name)
@@ -130,7 +130,7 @@ def check_issued(issued: Decision) -> None:
 def check_unchanged(case: Nomination, proposed_as: Nomination) -> None:
     """The case keeps its pack, its name as put forward, and its three dates in their order."""
     assert case.pack_id == proposed_as.pack_id
-    assert case.unit_name == FIRST
+    assert case.unit_name == FIRST_UNIT
     assert case.achieved_to == proposed_as.achieved_to
     assert case.received_at is not None
     assert case.decided_at is not None
@@ -143,7 +143,7 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         begun = await office.now()
         change = max(in_hanoi(begun), date(2026, 10, 1)) + timedelta(days=30)
         home = copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
-        old = await proposed(office, FIRST, opened(home, sqlite_database))
+        old = await proposed(office, FIRST_UNIT, opened(home, sqlite_database))
         assert (old.stage, old.pack_id.partition(".")[0]) == ("in_appraisal", "2026-10")
 
         enact(home, change)
@@ -151,8 +151,8 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         await time_skipping.sleep(timedelta(days=40))
         now = await office.now()
         name = UnitName(NEW_NAME, in_hanoi(now), "12/NQ-HĐND")
-        sqlite_database.units.rename_unit(FIRST, name, office.standing, "renamed", now)
-        young = await proposed(office, SECOND, rulebooks)
+        sqlite_database.units.rename_unit(FIRST_UNIT, name, office.standing, "renamed", now)
+        young = await proposed(office, SECOND_UNIT, rulebooks)
         assert young.pack_id.partition("+")[0] == "next"
         assert young.due_at is not None
         assert young.due_at - now < timedelta(days=20)  # three working days, wherever Tết falls

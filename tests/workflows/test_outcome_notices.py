@@ -8,7 +8,7 @@ from suyton.domain.nomination.incidents import RefusalGround
 from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision, Resubmit
 from suyton.domain.rules.terms import Station
 from tests.paths.paper import correct_paper_entry
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
@@ -16,14 +16,14 @@ pytestmark = pytest.mark.slow
 
 async def notice_facts(office, code, fact):
     """List one fact of each notice of this code that the unit has, sorted."""
-    page = office.database.case_queries.list_notices(office.officer(FIRST), await office.now(), limit=200)
+    page = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now(), limit=200)
     return sorted(one.facts[fact] for one in page.items if one.code == code)
 
 
 async def test_a_second_refusal_is_announced_with_its_reason(office):
-    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST)
+    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST_UNIT)
     await office.refuse(case, "1", RefusalGround.DOSSIER)
-    await office.reopen_nomination(case, Resubmit(office.officer(FIRST), remark="Đã bổ sung"))
+    await office.reopen_nomination(case, Resubmit(office.officer(FIRST_UNIT), remark="Đã bổ sung"))
     await office.refuse(case, "2", RefusalGround.STANDARDS)
     await office.reopen_nomination(case, KeepDossier(office.standing, (await office.now()).date(), "Tòa hỏi"))
     await office.wait_for_workflow_end(case)
@@ -31,7 +31,7 @@ async def test_a_second_refusal_is_announced_with_its_reason(office):
 
 
 async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_number(office):
-    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST)
+    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST_UNIT)
     await office.pass_appraisal(case)
     await office.issue_on_paper(await office.put_in_draft(case), 7)
     await office.wait_for_stage(case, "forwarded")
@@ -43,7 +43,7 @@ async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_numb
 
 
 async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not_announced(office):
-    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST)
+    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING, unit=FIRST_UNIT)
     await office.pass_appraisal(case)
     letter = await office.put_in_draft(case)
     await office.issue_on_paper(letter, 7)
@@ -57,13 +57,13 @@ async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not
 
 
 async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_again(office):
-    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST)
+    case = await office.propose_outside_bloc(Station.APPRAISAL, Station.DECISION, unit=FIRST_UNIT)
     await office.pass_appraisal(case)
     grant = await office.grant_award(case)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai tên"}
     correction = await office.create_change_draft(grant, {case: "Tên đúng"}, **terms)
     await office.issue_on_paper(correction, 20)
-    await office.wait_for_notice(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST_UNIT, "award_corrected")
     for number in (21, 22):
         await office.client.get_workflow_handle(f"decision:{correction}").result()
         await correct_paper_entry(office, correction, number)
@@ -71,4 +71,4 @@ async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_
         lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2
     )
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
-    await office.wait_for_notice(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST_UNIT, "award_corrected")

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.sitting.requests import Postpone
 from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
 from workflows.messages import RoundCase
 
@@ -21,7 +21,7 @@ async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(time_skipp
         assert await office.count_notices(office.members[0]) == {"sitting_convened": 1}
         absent = await office.count_notices(office.members[-1])
         assert absent == {"sitting_convened": 1, "opinion_asked": 1}
-        assert (await office.count_notices(office.officer(FIRST)))["ballot_reminder"] == 0
+        assert (await office.count_notices(office.officer(FIRST_UNIT)))["ballot_reminder"] == 0
 
 
 async def test_a_moved_deadline_begins_a_new_wait(time_skipping, sqlite_database):
@@ -45,7 +45,7 @@ async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(time_ski
         await office.open_round(timedelta(days=30))
         await terminate_workflows(office)
         await time_skipping.sleep(timedelta(days=29, hours=12))
-        unit = office.officer(FIRST)
+        unit = office.officer(FIRST_UNIT)
         assert await office.count_notices(unit) == {}
         case = RoundCase(office.round, office.rulebook)
         await office.start_workflow("BlocRoundWorkflow", office.round_chain, case)

@@ -30,7 +30,7 @@ from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import QUICK_HASHER, set_up_province
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.fixtures.offices import run_office
 from tests.fixtures.service import application, build_test_settings
 from tests.support import dumps
@@ -146,7 +146,7 @@ async def _open(
         app = application(build_test_settings(folder), database, environment.client)
         traces.trace_requests(app)
         async with (
-            served(app, log_config=None, log_level="debug") as url,
+            serve_app(app, log_config=None, log_level="debug") as url,
             httpx.AsyncClient(base_url=url, timeout=30) as site,
         ):
             await office.create_nominations_at(len(office.units), "in_ballot")

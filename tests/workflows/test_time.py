@@ -10,8 +10,8 @@ from suyton.domain.errors import ConsultationOpen, NotAuthorised, WrongStage
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendBallot
 from tests.fixtures.offices import run_office
-from tests.support.case_driver import FIRST, UNITS
-from tests.support.people import person
+from tests.support.case_driver import FIRST_UNIT, UNITS
+from tests.support.people import build_person
 from tests.workflows.office_steps import count_notices
 from workflows.base import ids
 
@@ -65,7 +65,7 @@ async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_s
     async with run_office(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
         await time_skipping.sleep(timedelta(days=30))
-        unit = await count_notices(office, Role.UNIT_OFFICER, FIRST)
+        unit = await count_notices(office, Role.UNIT_OFFICER, FIRST_UNIT)
         assert (unit["scores_reminder"], unit["scores_overdue"]) == (1, 1)
         leader = await count_notices(office, Role.BLOC_LEADER, office.bloc)
         assert leader["scores_overdue"] == 1
@@ -85,7 +85,7 @@ async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_da
         await time_skipping.sleep(timedelta(days=6))
         await office.wait_for_stage(nomination, "acclaimed")
         late = await count_notices(office, Role.UNIT_OFFICER, UNITS[4])
-        early = await count_notices(office, Role.UNIT_OFFICER, FIRST)
+        early = await count_notices(office, Role.UNIT_OFFICER, FIRST_UNIT)
         assert (late["ballot_reminder"], early["ballot_reminder"]) == (1, 0)
 
 
@@ -100,7 +100,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
         chain = ids.nomination_workflow_id(nomination)
         receipt = await office.send_update(chain, back, key="back")
         for number in range(6):
-            again = Resubmit(office.officer(FIRST), remark="Đã đủ")
+            again = Resubmit(office.officer(FIRST_UNIT), remark="Đã đủ")
             await office.send_update(chain, again, key=f"again-{number}")
             later = ReturnForSupplement(office.standing, "Còn thiếu")
             await office.send_update(chain, later, key=f"back-{number}")
@@ -117,7 +117,7 @@ async def test_a_refused_act_leaves_nothing_in_the_history(office):
     chain = ids.nomination_workflow_id(nomination)
     handle = office.client.get_workflow_handle(chain)
     before = [event.event_id for event in (await handle.fetch_history()).events]
-    outsider = person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
+    outsider = build_person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
     with pytest.raises(NotAuthorised):
         await office.send_update(chain, Withdraw(outsider, "Không phải của tôi"))
     with pytest.raises(WrongStage):
@@ -127,8 +127,8 @@ async def test_a_refused_act_leaves_nothing_in_the_history(office):
 
 async def test_an_act_sent_twice_is_one_act(office):
     await office.open_round()
-    await office.propose(FIRST, key="once")
-    nomination = await office.propose(FIRST, key="once")
+    await office.propose(FIRST_UNIT, key="once")
+    nomination = await office.propose(FIRST_UNIT, key="once")
     entries = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")
     assert [hashed.entry.tag for hashed in entries] == ["unit:nomination:proposed"]
 

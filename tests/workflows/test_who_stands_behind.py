@@ -5,7 +5,7 @@ import pytest
 from suyton.domain.audit import Cause
 from tests.fixtures.offices import run_office
 from tests.paths.tie import tie_broken_in_the_bloc
-from tests.support.case_driver import FIRST, SECOND
+from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 
 pytestmark = pytest.mark.slow
@@ -42,7 +42,7 @@ async def test_counts_and_signature_are_reported_with_their_people(dev_server, d
 async def test_whoever_broke_a_tie_is_named(dev_server, database):
     async with run_office(dev_server, database) as office:
         await tie_broken_in_the_bloc(office)
-        for unit, tag in ((SECOND, "acclaimed"), (FIRST, "not_acclaimed")):
+        for unit, tag in ((SECOND_UNIT, "acclaimed"), (FIRST_UNIT, "not_acclaimed")):
             cause = causes(office, office.get_nomination_id(unit))[f"bloc:nomination:{tag}"]
             assert cause is not None
             assert (cause.tag, cause.name) == ("bloc:ballot:tie_broken", office.leader.name)

@@ -17,7 +17,7 @@ from suyton.adapters.ballot_encryption.sealed_box import (
     hash_encrypted_ballot_paper,
 )
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 
 BALLOT = "2023.vhxh.b1"
 
@@ -42,7 +42,7 @@ def test_making_a_key_twice_gives_the_same(keys, tmp_path):
 
 def test_workers_that_race_agree_on_one_key(tmp_path):
     workers = [FolderKeys(tmp_path / "ballot-keys") for _ in range(16)]
-    made, errors = race([partial(worker.make, BALLOT) for worker in workers])
+    made, errors = run_concurrently([partial(worker.make, BALLOT) for worker in workers])
     assert errors == []
     assert len(set(made)) == 1
     assert [file.name for file in (tmp_path / "ballot-keys").iterdir()] == [f"{BALLOT}.key"]

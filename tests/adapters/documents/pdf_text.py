@@ -9,19 +9,19 @@ import pytest
 from tests.support.not_run import needs_pdfsig
 
 
-def squeezed(text: str) -> str:
+def strip_whitespace(text: str) -> str:
     """Without what depends on where a line breaks."""
     return "".join(text.split())
 
 
-def by_pypdf(pdf: bytes) -> str:
-    return squeezed("".join(page.extract_text() for page in pypdf.PdfReader(io.BytesIO(pdf)).pages))
+def extract_text_with_pypdf(pdf: bytes) -> str:
+    return strip_whitespace("".join(page.extract_text() for page in pypdf.PdfReader(io.BytesIO(pdf)).pages))
 
 
 def by_poppler(pdf: bytes) -> str:
     read = subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True)
-    return squeezed(read.stdout.decode())
+    return strip_whitespace(read.stdout.decode())
 
 
-each_reader = pytest.mark.parametrize("read", [by_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)])
+each_reader = pytest.mark.parametrize("read", [extract_text_with_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)])
 """pdftotext comes with pdfsig."""

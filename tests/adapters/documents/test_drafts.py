@@ -38,7 +38,7 @@ SAID: dict[DocumentKind, Content] = {
 }
 
 
-def lines(written: bytes) -> Iterator[str]:
+def read_paragraphs(written: bytes) -> Iterator[str]:
     """The text of every paragraph, those in tables too."""
     document = docx.Document(io.BytesIO(written))
     for found in document.element.body.iter(docx.oxml.ns.qn("w:p")):
@@ -54,7 +54,7 @@ def refusal_of(drafts: WordDraftRenderer) -> Mapping[str, str]:
     return refusal.value.facts
 
 
-def own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
+def write_own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
     """An office's template of these paragraphs."""
     document = docx.Document()
     for paragraph in paragraphs:
@@ -65,7 +65,7 @@ def own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
 
 @pytest.mark.parametrize("kind", SAID)
 def test_a_draft_has_the_same_text_as_the_paper(kind):
-    found = list(lines(WordDraftRenderer().render_draft(kind, SAID[kind])))
+    found = list(read_paragraphs(WordDraftRenderer().render_draft(kind, SAID[kind])))
     assert not [line for line in found if "{" in line or "Undefined" in line]
     texts = {
         LETTER: (
@@ -133,23 +133,23 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path
         for part in field.written.splitlines():
             document.add_paragraph(part)
     document.save(str(tmp_path / f"{kind.value}.docx"))
-    found = list(lines(WordDraftRenderer(tmp_path).render_draft(kind, SAID[kind])))
+    found = list(read_paragraphs(WordDraftRenderer(tmp_path).render_draft(kind, SAID[kind])))
     for field in fields:
         after = found[found.index(f"{field.path}=") + 1 :]
         assert not field.example or after[0] == field.example.replace(" / ", " ")
 
 
 def test_what_people_wrote_is_text_and_never_markup(tmp_path):
-    drafts = own_template(tmp_path, "{{ summary }}")
+    drafts = write_own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
-        found = list(lines(drafts.render_draft(LETTER, {**SAID[LETTER], "summary": words})))
+        found = list(read_paragraphs(drafts.render_draft(LETTER, {**SAID[LETTER], "summary": words})))
         assert found == [unicodedata.normalize("NFC", words)]
 
 
 def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
-    drafts = own_template(tmp_path, "{{ summary }}")
+    drafts = write_own_template(tmp_path, "{{ summary }}")
     content = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
-    assert list(lines(drafts.render_draft(LETTER, content))) == ["Một hai"]
+    assert list(read_paragraphs(drafts.render_draft(LETTER, content))) == ["Một hai"]
 
 
 @pytest.mark.parametrize(
@@ -169,7 +169,7 @@ def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
     ],
 )
 def test_a_template_cannot_run_code(tmp_path, attempt):
-    assert refusal_of(own_template(tmp_path, attempt))["template"] == "submission_letter.docx"
+    assert refusal_of(write_own_template(tmp_path, attempt))["template"] == "submission_letter.docx"
 
 
 @pytest.mark.parametrize(
@@ -183,7 +183,7 @@ def test_a_template_cannot_run_code(tmp_path, attempt):
     ],
 )
 def test_an_error_is_reported_with_its_paragraph_and_field(tmp_path, fault, problem):
-    facts = refusal_of(own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
+    facts = refusal_of(write_own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
     assert problem in facts["problem"]
     if "Unexpected end" not in problem:
         assert facts["line"] == "3"
@@ -206,7 +206,7 @@ def test_a_file_that_is_not_a_word_file_is_reported(tmp_path):
 )
 def test_a_draft_cannot_make_word_fetch_or_run_anything(tmp_path, attempt):
     """Otherwise opening it could leak the case to a third party."""
-    assert refusal_of(own_template(tmp_path, attempt))["cause"] == "reaches_out"
+    assert refusal_of(write_own_template(tmp_path, attempt))["cause"] == "reaches_out"
 
 
 @pytest.mark.parametrize("kind", ["image", "oleObject"])
@@ -237,12 +237,12 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     made = io.BytesIO()
     document.save(made)
     draft = WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
-    assert list(lines(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]
+    assert list(read_paragraphs(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]
 
 
 def test_a_template_that_never_ends_is_ended(tmp_path):
     loops = "{% for a in range(99999) %}{% for b in range(99999) %}{% endfor %}{% endfor %}"
-    own_template(tmp_path, loops)
+    write_own_template(tmp_path, loops)
     with pytest.raises(FileTooComplex):
         WordDraftRenderer(tmp_path, seconds=3).render_draft(LETTER, SAID[LETTER])
 

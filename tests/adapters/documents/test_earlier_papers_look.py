@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.adapters.documents.pdf_text import by_pypdf, each_reader, squeezed
+from tests.adapters.documents.pdf_text import each_reader, extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.pictures import assert_matches_reference
 from tests.adapters.documents.samples import AS_MARKUP, render_paper, sample_pdf
 from tests.papers.earlier import EARLIER
@@ -121,12 +121,12 @@ def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
 @each_reader
 def test_the_text_of_a_paper_can_be_extracted(name, read):
     found = read(sample_pdf(name))
-    assert not [words for words in TOLD[name] if squeezed(words) not in found]
-    assert not [words for words in UNTOLD.get(name, ()) if squeezed(words) in found]
+    assert not [words for words in TOLD[name] if strip_whitespace(words) not in found]
+    assert not [words for words in UNTOLD.get(name, ()) if strip_whitespace(words) in found]
 
 
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
 def test_what_people_wrote_is_text_and_never_markup(name):
     kind, content = EARLIER[name]
     said = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
-    assert squeezed(AS_MARKUP) in by_pypdf(render_paper(said, kind).pdf)
+    assert strip_whitespace(AS_MARKUP) in extract_text_with_pypdf(render_paper(said, kind).pdf)

@@ -13,7 +13,7 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.decision_contents import DRAWN
 from tests.papers.earlier import EARLIER
-from tests.papers.samples import GRANT, OFFICE, long_grant, paper_content
+from tests.papers.samples import GRANT, OFFICE, build_long_grant, build_paper_content
 
 pytestmark = pytest.mark.slow
 
@@ -163,10 +163,10 @@ def test_an_overprint_follows_the_offices_sheet_size_and_printer_offset():
 
 def test_a_heading_never_stands_last_on_a_page():
     """With 32 schools, the heading for the one household would otherwise end the page."""
-    schools = long_grant(33)
+    schools = build_long_grant(33)
     household = replace(schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD)
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
-    rendered = pypdfium2.PdfDocument(render_paper(paper_content(mixed)).pdf)
+    rendered = pypdfium2.PdfDocument(render_paper(build_paper_content(mixed)).pdf)
     pages = [page.get_textpage().get_text_range() for page in rendered]
     assert ["Hộ ông Lịch" in page for page in pages if "II. HỘ GIA ĐÌNH" in page] == [True]
 
@@ -180,7 +180,7 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     one = GRANT.recipients[1]
     for names in range(1, 11):
         named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
-        pages = measure_pages(render_paper(paper_content(named)).pdf)
+        pages = measure_pages(render_paper(build_paper_content(named)).pdf)
         assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"
         for page in pages[:-1]:
             text = [glyph.bottom for glyph in page.letters if glyph.size > 8]

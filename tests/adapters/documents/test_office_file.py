@@ -14,10 +14,10 @@ from suyton.domain.units.organisation import Province
 from suyton.papers.office import build_default_issuing_office
 
 each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(BUILT_IN_OFFICES_DIR.glob("*.toml"))])
-OURS = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
+SHIPPED_OFFICE_FILE = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
 
 
-def write_own(folder: Path, text: str) -> None:
+def write_own_office_file(folder: Path, text: str) -> None:
     (folder / "offices").mkdir(exist_ok=True)
     (folder / "offices" / "bac-kan.toml").write_text(text, "utf-8")
 
@@ -56,14 +56,14 @@ def test_circular_25_is_cited_as_of_1_october_2026_and_unconfirmed(province):
 
 
 def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
-    lines = OURS.splitlines(keepends=True)
+    lines = SHIPPED_OFFICE_FILE.splitlines(keepends=True)
     remaining = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
-    write_own(tmp_path, "".join(remaining))
+    write_own_office_file(tmp_path, "".join(remaining))
     assert not any(one.confirmed or one.source for one in read_office_file("bac-kan", tmp_path).bases)
 
 
 def test_a_provinces_own_office_comes_before_ours(tmp_path):
-    write_own(tmp_path, OURS.replace("listed_up_to = 10", "listed_up_to = 3"))
+    write_own_office_file(tmp_path, SHIPPED_OFFICE_FILE.replace("listed_up_to = 10", "listed_up_to = 3"))
     assert read_office_file("bac-kan", tmp_path).listed_up_to == 3
     assert read_office_file("son-ha", tmp_path) == read_office_file("son-ha")
 
@@ -81,8 +81,8 @@ def test_a_provinces_own_office_comes_before_ours(tmp_path):
     ],
 )
 def test_an_error_is_named_with_its_key(tmp_path, before, after, key):
-    assert before in OURS
-    write_own(tmp_path, OURS.replace(before, after))
+    assert before in SHIPPED_OFFICE_FILE
+    write_own_office_file(tmp_path, SHIPPED_OFFICE_FILE.replace(before, after))
     with pytest.raises(DataFileFault) as error:
         read_office_file("bac-kan", tmp_path)
     assert error.value.key == key
@@ -90,12 +90,12 @@ def test_an_error_is_named_with_its_key(tmp_path, before, after, key):
 
 def test_an_invalid_file_is_reported_when_a_paper_is_prepared_and_can_be_fixed(tmp_path):
     office_of = IssuingOffices(tmp_path)
-    write_own(tmp_path, OURS.replace('place = "Bắc Kạn"', 'palce = "Bắc Kạn"'))
+    write_own_office_file(tmp_path, SHIPPED_OFFICE_FILE.replace('place = "Bắc Kạn"', 'palce = "Bắc Kạn"'))
     with pytest.raises(TemplateFailed) as refusal:
         office_of("bac-kan")
     assert refusal.value.facts["template"] == "offices/bac-kan.toml"
     assert refusal.value.facts["problem"].startswith("place: ")
-    write_own(tmp_path, OURS)
+    write_own_office_file(tmp_path, SHIPPED_OFFICE_FILE)
     assert office_of("bac-kan") == read_office_file("bac-kan")
 
 

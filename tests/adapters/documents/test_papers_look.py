@@ -14,11 +14,11 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.merit import MAX_MERIT_LENGTH
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.merits import format_merit_citation
-from tests.adapters.documents.pdf_text import by_pypdf, each_reader, squeezed
+from tests.adapters.documents.pdf_text import each_reader, extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.decision_contents import DRAWN, NOT_AWARDED
-from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, paper_content
+from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, build_long_grant, build_paper_content
 
 pytestmark = pytest.mark.slow
 
@@ -37,9 +37,9 @@ def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
 
 def test_one_changed_character_in_a_name_is_detected():
     other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
-    one, two = (pages(render_paper(paper_content(decision)).pdf)[-1] for decision in (GRANT, other))
+    one, two = (pages(render_paper(build_paper_content(decision)).pdf)[-1] for decision in (GRANT, other))
     assert dots_apart(one, two) > 0
-    moved = pages(render_paper(paper_content(GRANT) | {"bases": []}).pdf)[-1]
+    moved = pages(render_paper(build_paper_content(GRANT) | {"bases": []}).pdf)[-1]
     assert dots_apart(one, moved) > DOTS_ALLOWED
 
 
@@ -122,7 +122,7 @@ TOLD = {
 @each_reader
 def test_the_text_of_a_paper_can_be_extracted(name, read):
     found = read(sample_pdf(name))
-    assert not [words for words in TOLD[name] if squeezed(words) not in found]
+    assert not [words for words in TOLD[name] if strip_whitespace(words) not in found]
 
 
 LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệnh truyền nhiễm khu vực phía Bắc"
@@ -144,7 +144,7 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
             (f"cho {LONG_NAME}, Sở Văn hóa, Thể thao và Du lịch, đã",),
         ),
         (
-            long_grant(400),
+            build_long_grant(400),
             (
                 "cho 400 tập thể đã hoàn thành",
                 "(Bằng chữ: Hai tỷ một trăm sáu mươi triệu đồng)",
@@ -155,14 +155,14 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
     ids=["one", "a long name", "400"],
 )
 def test_a_decision_reads_well_aloud_for_one_and_for_many(decision, told):
-    found = by_pypdf(render_paper(paper_content(decision)).pdf)
-    assert not [words for words in told if squeezed(words) not in found]
+    found = extract_text_with_pypdf(render_paper(build_paper_content(decision)).pdf)
+    assert not [words for words in told if strip_whitespace(words) not in found]
 
 
 def test_what_people_typed_ends_with_one_stop():
     for typed in ("In thiếu chữ", "In thiếu chữ."):
-        content = paper_content(replace(CORRECT, explanation=typed))
-        found = by_pypdf(render_paper(content, DocumentKind.CORRECTION_DECISION).pdf)
+        content = build_paper_content(replace(CORRECT, explanation=typed))
+        found = extract_text_with_pypdf(render_paper(content, DocumentKind.CORRECTION_DECISION).pdf)
         assert "Inthiếuchữ.Điều2" in found
 
 
@@ -173,9 +173,9 @@ def test_a_certificate_states_for_what_each_is_honoured(kind):
     of_before = replace(silent, merit="")
     content = build_certificate_pages(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
     read = pypdf.PdfReader(io.BytesIO(render_paper(content, kind).pdf))
-    first, second = (squeezed(page.extract_text()) for page in read.pages)
-    assert squeezed("Đã dẫn đầu phong trào thi đua năm 2023") in first
-    assert squeezed("Đã có thành tích xuất sắc trong phong trào thi đua") in second
+    first, second = (strip_whitespace(page.extract_text()) for page in read.pages)
+    assert strip_whitespace("Đã dẫn đầu phong trào thi đua năm 2023") in first
+    assert strip_whitespace("Đã có thành tích xuất sắc trong phong trào thi đua") in second
 
 
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
@@ -195,9 +195,9 @@ def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock()
 def test_any_vietnamese_name_is_read_back_as_it_was_given(read, names, taken_apart):
     typed = [unicodedata.normalize("NFD", name) for name in names] if taken_apart else names
     recipients = tuple(replace(GRANT.recipients[1], name=name) for name in typed)
-    found = read(render_paper(paper_content(replace(GRANT, recipients=recipients))).pdf)
+    found = read(render_paper(build_paper_content(replace(GRANT, recipients=recipients))).pdf)
     # Inside a sentence “Ông” and “Bà” begin with a small letter.
-    assert all(squeezed(name)[1:] in found for name in names)
+    assert all(strip_whitespace(name)[1:] in found for name in names)
 
 
 def test_every_template_has_a_picture():
@@ -221,5 +221,5 @@ def test_a_units_sentence_loses_its_full_stop_inside_the_decisions_sentence(meri
         )
         for number, merit in enumerate(merits)
     )
-    text = by_pypdf(render_paper(paper_content(replace(GRANT, recipients=recipients))).pdf)
-    assert [one for one in printed if squeezed(one) not in text] == []
+    text = extract_text_with_pypdf(render_paper(build_paper_content(replace(GRANT, recipients=recipients))).pdf)
+    assert [one for one in printed if strip_whitespace(one) not in text] == []

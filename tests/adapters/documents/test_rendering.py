@@ -14,9 +14,9 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import CharacterUnprintable, TemplateFailed
 from tests.adapters.documents.samples import AS_MARKUP, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
-from tests.papers.samples import AT, GRANT, long_grant, paper_content
+from tests.papers.samples import AT, GRANT, build_long_grant, build_paper_content
 
-DECISION = paper_content(GRANT)
+DECISION = build_paper_content(GRANT)
 
 
 def text_of(rendered: RenderedPdf) -> str:
@@ -77,7 +77,7 @@ def test_the_places_left_open_lie_where_the_decree_puts_them():
 
 
 def test_an_annex_bears_the_number_and_day_of_its_decision():
-    rendered = render_paper(paper_content(long_grant(45)))
+    rendered = render_paper(build_paper_content(build_long_grant(45)))
     first, again = rendered.places["Number"], rendered.places["AnnexNumber"]
     assert (first.page, again.page, rendered.places["AnnexDate"].page) == (1, 2, 2)
     filled = FIELDS.fill_number_and_date(
@@ -147,7 +147,7 @@ def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path):
 
 @pytest.mark.slow
 def test_concurrent_renderings_do_not_mix():
-    contents = [paper_content(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
+    contents = [build_paper_content(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
     alone = [render_paper(content) for content in contents]
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(render_paper, contents)) == alone

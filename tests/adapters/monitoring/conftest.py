@@ -75,7 +75,7 @@ async def extend_a_round(caller: httpx.AsyncClient) -> None:
     extension = {"until": format_days_ahead(6), "reason": REASON}
     extended = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     refused = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
-    response = await leader.ask("/nominations", text=SOUGHT)
+    response = await leader.get("/nominations", text=SOUGHT)
     answers = (opened, extended, refused, response)
     assert [answer.status_code for answer in answers] == [201, 200, 422, 200], refused.text
 

@@ -13,7 +13,7 @@ import pytest
 from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, configure_logging
 from suyton.process import CannotStart, check_port_free
 from tests.api.callers import format_days_ahead, sign_in_client
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.support.in_process import build_app
 
 log = logging.getLogger("suyton.test")
@@ -89,7 +89,7 @@ async def test_a_defect_is_found_by_the_request_id_in_its_response(sqlite_databa
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])
     app = await build_app(sqlite_database, tmp_path)
     app.add_api_route("/broken", lambda: check_port_free("máy của ông An", 1))
-    async with served(app, log_config=None) as url, httpx.AsyncClient(timeout=30) as caller:
+    async with serve_app(app, log_config=None) as url, httpx.AsyncClient(timeout=30) as caller:
         configure_logging("INFO")
         answer = await caller.get(f"{url}/broken")
         lines = capfd.readouterr().err.splitlines()

@@ -15,7 +15,7 @@ from suyton.adapters.payloads.keys import (
     read_payload_keys,
 )
 from suyton.settings import Settings
-from tests.cli.environment import NEEDED
+from tests.cli.environment import REQUIRED_SETTINGS
 
 
 @pytest.fixture
@@ -72,12 +72,12 @@ def test_a_key_that_stands_twice_is_refused(file):
 
 
 def test_without_the_setting_nothing_is_encrypted():
-    assert read_payload_keys(Settings.read(NEEDED)) is None
-    assert read_payload_keys(Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": ""})) is None
+    assert read_payload_keys(Settings.read(REQUIRED_SETTINGS)) is None
+    assert read_payload_keys(Settings.read(REQUIRED_SETTINGS | {"SUYTON_PAYLOAD_KEYS_FILE": ""})) is None
 
 
 def test_a_missing_file_is_reported_with_how_to_make_one(file):
-    settings = Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": str(file)})
+    settings = Settings.read(REQUIRED_SETTINGS | {"SUYTON_PAYLOAD_KEYS_FILE": str(file)})
     with pytest.raises(KeysFault, match="payload-keys new"):
         read_payload_keys(settings)
 

@@ -8,7 +8,7 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-def race(acts: Sequence[Callable[[], T]]) -> tuple[list[T], list[Exception]]:
+def run_concurrently(acts: Sequence[Callable[[], T]]) -> tuple[list[T], list[Exception]]:
     """Start all acts at once, and return the results and the exceptions."""
     gate = threading.Barrier(len(acts))
 

@@ -50,7 +50,7 @@ def build_officer(unit_id: str) -> Actor:
 
 
 LEADER = build_actor("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
-STANDING = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+STANDING_OFFICER = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
 CHAIRMAN = build_actor("chu-tich", (Role.CHAIRMAN, "bac-kan"))
 SIGNER = build_actor("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
 CLERK = build_actor("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
@@ -82,17 +82,19 @@ def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination
     return blank_nomination(f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK)
 
 
-def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
+def build_proposal_step(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
     proposing = Act(key, build_officer(unit_id), NOW, attachments=(PAPER,))
     return nomination.apply_nomination_act(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
 
 
 def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
     """A first step that leaves the nomination at ``stage``, for tests of what comes after."""
-    return altered(proposed(unit_id), stage=stage)
+    return altered(build_proposal_step(unit_id), stage=stage)
 
 
-def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any) -> Nomination:
+def store_nomination(
+    database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any
+) -> Nomination:
     """Store a case at this stage, with ``changes`` applied."""
     step = at_stage(stage, unit_id)
     due_at = NOW + timedelta(days=14) if stage in STAGES_THAT_LOST_DEADLINES else None
@@ -103,7 +105,7 @@ def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-to
 
 def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
     """Store a newly proposed case."""
-    return store(database, NominationStage.IN_BLOC, unit_id)
+    return store_nomination(database, NominationStage.IN_BLOC, unit_id)
 
 
 def move(database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()) -> Nomination:
@@ -150,7 +152,7 @@ def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitti
 
 
 def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
-    return apply_request(new_sitting(items, sitting_id), Convene(STANDING), f"{sitting_id}:convene")
+    return apply_request(new_sitting(items, sitting_id), Convene(STANDING_OFFICER), f"{sitting_id}:convene")
 
 
 def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
@@ -165,8 +167,8 @@ def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Dec
     )
 
 
-def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Decision]:
-    return apply_request(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
+def build_draft_step(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Decision]:
+    return apply_request(new_decision(items, decision_id), Draft(STANDING_OFFICER), f"{decision_id}:draft")
 
 
 def prepared(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:

@@ -17,7 +17,7 @@ from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import add_to_now, build_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_signed
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def sample_database(database: Database) -> Database:
     for number in range(10):
         year = 2023 if number < 7 else 2024
         bloc_id = "vhxh" if number % 2 == 0 else "kinh-te"
-        step = samples.altered(samples.proposed(f"u{number}", year), bloc_id=bloc_id)
+        step = samples.altered(samples.build_proposal_step(f"u{number}", year), bloc_id=bloc_id)
         database.cases.record_nomination(step)
         if number == 3:
             out = build_act("out", build_officer("u3"), add_to_now(hours=1), "Xin rút")
@@ -34,56 +34,56 @@ def sample_database(database: Database) -> Database:
     return database
 
 
-def _units(database: Database, **filters: object) -> list[str]:
+def list_unit_ids(database: Database, **filters: object) -> list[str]:
     found = database.case_queries.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
     return [item.unit_id for item in found.items]
 
 
 def test_nominations_are_filtered_by_each_field(sample_database):
-    assert _units(sample_database, year=2024) == ["u7", "u8", "u9"]
-    assert _units(sample_database, round_id="2024.vhxh") == ["u7", "u8", "u9"]
-    assert _units(sample_database, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
-    assert _units(sample_database, unit_id="u5") == ["u5"]
-    assert _units(sample_database, award_id="another") == []
-    assert _units(sample_database, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
+    assert list_unit_ids(sample_database, year=2024) == ["u7", "u8", "u9"]
+    assert list_unit_ids(sample_database, round_id="2024.vhxh") == ["u7", "u8", "u9"]
+    assert list_unit_ids(sample_database, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
+    assert list_unit_ids(sample_database, unit_id="u5") == ["u5"]
+    assert list_unit_ids(sample_database, award_id="another") == []
+    assert list_unit_ids(sample_database, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
 
 
 def test_the_latest_year_comes_first(sample_database):
-    assert _units(sample_database)[:4] == ["u7", "u8", "u9", "u0"]
+    assert list_unit_ids(sample_database)[:4] == ["u7", "u8", "u9", "u0"]
 
 
 @pytest.mark.parametrize("typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"])
 def test_a_name_is_found_however_it_is_typed(database, typed):
-    database.cases.record_nomination(samples.proposed("ban-dan-toc"))
-    database.cases.record_nomination(samples.proposed("so-y-te"))
-    assert _units(database, text=typed) == ["ban-dan-toc"]
+    database.cases.record_nomination(samples.build_proposal_step("ban-dan-toc"))
+    database.cases.record_nomination(samples.build_proposal_step("so-y-te"))
+    assert list_unit_ids(database, text=typed) == ["ban-dan-toc"]
 
 
 @pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
 def test_special_sql_characters_are_matched_literally(sample_database, typed):
-    assert _units(sample_database, text=typed) == []
-    assert len(_units(sample_database, text="đơn vị")) == 10
+    assert list_unit_ids(sample_database, text=typed) == []
+    assert len(list_unit_ids(sample_database, text="đơn vị")) == 10
 
 
 def test_visibility_limits_what_is_read(sample_database):
-    assert _units(sample_database, visible_to=Visibility(everything=False)) == []
-    assert _units(sample_database, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
+    assert list_unit_ids(sample_database, visible_to=Visibility(everything=False)) == []
+    assert list_unit_ids(sample_database, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
     visibility = Visibility(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
-    assert _units(sample_database, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
-    assert len(_units(sample_database, visible_to=Visibility(everything=True))) == 10
+    assert list_unit_ids(sample_database, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
+    assert len(list_unit_ids(sample_database, visible_to=Visibility(everything=True))) == 10
 
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
 def test_paging_shows_every_nomination_once(sample_database, limit):
     pages = list(iterate_pages(partial(sample_database.case_queries.list_nominations, NominationFilter(), limit=limit)))
-    assert [item.unit_id for page in pages for item in page] == _units(sample_database)
+    assert [item.unit_id for page in pages for item in page] == list_unit_ids(sample_database)
     assert len(pages) == -(-10 // limit)
 
 
 def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
     listed = sample_database.case_queries.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
-    with sent_to(sample_database.engine) as statements:
+    with capture_statements(sample_database.engine) as statements:
         found = sample_database.case_queries.find_current_nominations([*ids, "none"])
     assert found == {one.id: one for one in listed}
     assert len(found) > 1
@@ -122,8 +122,8 @@ def test_history_is_filtered_by_each_field(sample_database):
 def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
     for unit in ("u1", "u2"):
-        listed = samples.store(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
-        draft = samples.drafted((listed,), f"d-{unit}")
+        listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
+        draft = samples.build_draft_step((listed,), f"d-{unit}")
         database.cases.record_decision(to_be_signed(database, draft))
     signed = _keys(database, for_another=True, cases_of=("u1", 2023))
     assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
@@ -139,9 +139,9 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
 
 
 def test_visibility_limits_the_history_too(database):
-    in_bloc = samples.proposed("u0", 2023, key="in the bloc")
-    in_next_year = samples.proposed("u1", 2024, key="in the next year")
-    in_other_bloc = samples.altered(samples.proposed("u2", 2023, key="in another bloc"), bloc_id="kinh-te")
+    in_bloc = samples.build_proposal_step("u0", 2023, key="in the bloc")
+    in_next_year = samples.build_proposal_step("u1", 2024, key="in the next year")
+    in_other_bloc = samples.altered(samples.build_proposal_step("u2", 2023, key="in another bloc"), bloc_id="kinh-te")
     for step in (in_bloc, in_next_year, in_other_bloc):
         database.cases.record_nomination(step)
     withdrawal = build_act("withdrawn", build_officer("u2"), add_to_now(hours=1), "Xin rút")
@@ -167,7 +167,7 @@ def test_paging_shows_every_entry_once(sample_database, chain):
 
 def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(sample_database):
     first = sample_database.case_queries.list_audit_entries(HistoryFilter(), limit=6)
-    sample_database.cases.record_nomination(samples.proposed("late"))
+    sample_database.cases.record_nomination(samples.build_proposal_step("late"))
     second = sample_database.case_queries.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
     keys = [(hashed.entry.account_id, hashed.entry.key) for hashed in (*first.items, *second.items)]
     assert len(keys) == len(set(keys)) == 11
@@ -191,11 +191,11 @@ def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]
 
 def test_sittings_and_decisions_are_paged_from_the_latest(database):
     for number in range(3):
-        council = samples.store(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
-        signing = samples.store(database, NominationStage.AWAITING_DECISION, f"d{number}")
+        council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
+        signing = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"d{number}")
         sitting = samples.convened((council,), f"s-{number}")
         database.cases.record_sitting(samples.dated(sitting, add_to_now(minutes=number)))
-        draft = samples.drafted((signing,), f"d-{number}")
+        draft = samples.build_draft_step((signing,), f"d-{number}")
         database.cases.record_decision(samples.dated(draft, add_to_now(minutes=number)))
     sittings = database.case_queries.list_sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
@@ -226,10 +226,12 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
         ("correction", "granted", "granted"),
         ("sent-back", "", ""),
     ):
-        case = samples.store(
+        case = samples.store_nomination(
             database, NominationStage.AWAITING_DECISION, decision_id, year=year - 1, decision_id=pointer
         )
-        database.cases.record_decision(samples.altered(samples.drafted((case,), decision_id), refers_to=refers_to))
+        database.cases.record_decision(
+            samples.altered(samples.build_draft_step((case,), decision_id), refers_to=refers_to)
+        )
     listed = {
         one: set(_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=one))))
         for one in (year - 1, year)
@@ -239,8 +241,10 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
 
 @pytest.mark.parametrize("oldest_first", [False, True])
 def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(sample_database, oldest_first):
-    case = samples.store(sample_database, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted")
-    sample_database.cases.record_decision(samples.drafted((case,), "granted"))
+    case = samples.store_nomination(
+        sample_database, NominationStage.AWAITING_DECISION, "u10", year=2023, decision_id="granted"
+    )
+    sample_database.cases.record_decision(samples.build_draft_step((case,), "granted"))
     read = partial(sample_database.case_queries.list_audit_entries, oldest_first=oldest_first)
     chains = ("nomination:2023.", case.chain, "decision:granted")
     expected = [one for one in read(HistoryFilter()).items if one.entry.chain.startswith(chains)]

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.maintenance.migrating import grant_service_role
 from suyton.cli.backup import Stores, create_backup
 from suyton.cli.restore import restore_backup
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.history.audited_data import fill, found
+from tests.adapters.persistence.history.audited_data import fill, list_broken_chains
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
@@ -35,7 +35,7 @@ def test_the_service_can_do_all_its_work(service):
     assert service.case_queries.is_database_ready()
     fill(service)
     service.marks.record_verified_chain_heads()
-    assert found(service) == []
+    assert list_broken_chains(service) == []
 
 
 def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_path):
@@ -45,7 +45,7 @@ def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_
     assert create_backup(stores, tmp_path) == 0
     assert restore_backup(stores, next(tmp_path.glob("2*"))) == 0
     service.cases.record_round(samples.opened_round(2024))
-    assert found(service) == []
+    assert list_broken_chains(service) == []
 
 
 @pytest.mark.parametrize(

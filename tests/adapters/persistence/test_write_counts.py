@@ -14,13 +14,13 @@ from suyton.ports import Notice
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, build_officer
 from tests.fixtures.province import load_rule_packs
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 SAMPLE_PACK = {name: samples.PACK[name] for name in ("pack_id", "pack_sha256")}
 
 
 def count(database, write, *given):
-    with sent_to(database.engine) as sent:
+    with capture_statements(database.engine) as sent:
         write(*given)
     return len(sent)
 
@@ -36,8 +36,8 @@ def count_notices(database, unit):
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
     record = database.cases.record_nomination
     database.rulebooks.save_rulebooks([replace(load_rule_packs().select_rulebook_for_year(2023), **SAMPLE_PACK)], NOW)
-    samples.store(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
-    proposed = samples.proposed()
+    samples.store_nomination(database, NominationStage.IN_BLOC, "first")  # a process reads a pack's allowances once
+    proposed = samples.build_proposal_step()
     final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
     assert count(database, record, proposed) == 8 + final_check
     placing = samples.build_act("placed", SYSTEM_ACTOR)
@@ -48,7 +48,7 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
 
 def test_a_step_updates_only_the_columns_that_change(database):
     case = samples.propose(database)
-    with sent_to(database.engine) as sent:
+    with capture_statements(database.engine) as sent:
         samples.send_back(database, case)
     (update,) = (one for one in sent if one.startswith("UPDATE nominations"))
     assert "stage=" in update
@@ -70,12 +70,12 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
 @pytest.mark.parametrize("names", [1, 6])
 def test_convening_reserves_all_its_nominations_at_once(database, names):
     stage = NominationStage.AWAITING_COUNCIL
-    items = tuple(samples.store(database, stage, f"u{number}") for number in range(names))
+    items = tuple(samples.store_nomination(database, stage, f"u{number}") for number in range(names))
     assert count(database, database.cases.record_sitting, samples.convened(items)) == 13
 
 
 def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
-    step, (notice,) = samples.proposed(), notices_to("u0")
+    step, (notice,) = samples.build_proposal_step(), notices_to("u0")
     without_zone = replace(notice, at=NOW.replace(tzinfo=None))
     with pytest.raises(Unrecordable):
         database.cases.record_nomination(step, [without_zone])

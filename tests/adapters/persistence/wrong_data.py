@@ -29,7 +29,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import CLERK, NOW, STANDING
+from tests.adapters.persistence.samples import CLERK, NOW, STANDING_OFFICER
 from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
 
@@ -59,7 +59,7 @@ class Awards:
             | fields
         )
         stage = fields.pop("stage", NominationStage.AWAITING_DECISION)
-        return samples.store(self.database, stage, subject_kind=SubjectKind.INDIVIDUAL, **fields)
+        return samples.store_nomination(self.database, stage, subject_kind=SubjectKind.INDIVIDUAL, **fields)
 
     def grant(self, case_id: str = "n1", number: int = 7, **terms: Any) -> Decision:
         case = self.propose(case_id)
@@ -89,7 +89,7 @@ class Awards:
         )
 
     def issue(self, blank: Decision, number: int, *, is_heard: bool = True) -> Decision:
-        draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
+        draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING_OFFICER))
         self.signal(outcomes.list_acts_on_drafting(draft))
         self.database.paper_entries.record_print(draft, NOW, shows_version=True)
         scan = DocumentReference(f"{number:064}", 1, "application/pdf", "scan.pdf", "paper_original")

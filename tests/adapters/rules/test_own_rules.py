@@ -30,7 +30,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
 from suyton.domain.units.own_rule_requests import SetRule
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.persistence.samples import STANDING
+from tests.adapters.persistence.samples import STANDING_OFFICER
 from tests.factories.blanks import FLAG, MERIT
 
 PACKS = RulePacks.load(overlay="")
@@ -40,7 +40,7 @@ SOURCE = Citation("Quyết định 12/2026/QĐ-UBND Điều 5", confirmed=True)
 FIGHTER = "provincial_emulation_fighter"
 
 
-def rule(name: str, *value: str, award_id: str = "") -> OwnRule:
+def build_own_rule(name: str, *value: str, award_id: str = "") -> OwnRule:
     return OwnRule(name, award_id, value, SOURCE)
 
 
@@ -55,7 +55,7 @@ def proposed(*rules: OwnRule | OwnDay) -> RulePacks:
     return PACKS.proposed("", having(*rules), TODAY)
 
 
-def latest_with(*rules: OwnRule | OwnDay) -> Rulebook:
+def build_latest_pack_with(*rules: OwnRule | OwnDay) -> Rulebook:
     return proposed(*rules).packs()[-1]
 
 
@@ -84,54 +84,54 @@ def test_every_rule_and_each_of_its_values_has_words(language):
 
 
 def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more():
-    rulebook = latest_with(rule("council_ballot.threshold", "4/5"))
+    rulebook = build_latest_pack_with(build_own_rule("council_ballot.threshold", "4/5"))
     shares = {one.id: one.council_ballot.threshold for one in rulebook.awards}
     assert shares[MERIT] == shares[FLAG] == Ratio(4, 5)
     assert shares[FIGHTER] == Ratio(9, 10)
 
 
 def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
-    one = rule("council_ballot.quorum", "4/5", award_id=FLAG)
-    every = rule("council_ballot.quorum", "3/4")
+    one = build_own_rule("council_ballot.quorum", "4/5", award_id=FLAG)
+    every = build_own_rule("council_ballot.quorum", "3/4")
     for rules in ((one, every), (every, one)):
-        rulebook = latest_with(*rules)
+        rulebook = build_latest_pack_with(*rules)
         found = [rulebook.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
         assert found == [Ratio(4, 5), Ratio(3, 4)]
 
 
 def test_what_stands_beside_a_rule_goes_with_it():
-    chosen = rule("bloc_ballot.form", "choose", "2")
-    ballot = latest_with(chosen).award(MERIT).bloc_ballot
+    chosen = build_own_rule("bloc_ballot.form", "choose", "2")
+    ballot = build_latest_pack_with(chosen).award(MERIT).bloc_ballot
     assert (ballot.form, ballot.choose_at_most) == (PaperForm.CHOOSE, 2)
-    apart = latest_with(chosen, rule("bloc_ballot.form", "each", award_id=MERIT))
+    apart = build_latest_pack_with(chosen, build_own_rule("bloc_ballot.form", "each", award_id=MERIT))
     assert apart.award(MERIT).bloc_ballot.marks is None
-    scores = latest_with(rule("policy.equal_scores", "group", "Nhóm I"))
+    scores = build_latest_pack_with(build_own_rule("policy.equal_scores", "group", "Nhóm I"))
     assert scores.equal_scores_group == "Nhóm I"
 
 
 @pytest.mark.parametrize(
     ("wrong", "refusal"),
     [
-        (rule("council_ballot.quorum", "1/2"), RuleBelowLaw),
-        (rule("council_ballot.secret", "no", award_id=FLAG), RuleBelowLaw),
-        (rule("dossier", "submission_letter", award_id=FLAG), RuleBelowLaw),
-        (rule("prize.collective", "0,5", award_id=FLAG), RuleBelowLaw),
-        (rule("council_ballot.quorum", "75%"), RuleValueWrong),
-        (rule("council_ballot.quorum"), RuleValueWrong),
-        (rule("limit.signing_limit_working_days", "0"), RuleValueWrong),
-        (rule("cut_off", "31/2", award_id=FLAG), RuleValueWrong),
-        (rule("limit.signing_limit_working_days", "1000000"), RuleValueWrong),
-        (rule("council_ballot.quorum", "3/4", "4/5"), RuleValueWrong),
-        (rule("prize.collective", "1e999", award_id=FLAG), RuleValueWrong),
-        (rule("dossier", "submission_letter", "a_cake", award_id=MERIT), RuleValueWrong),
-        (rule("route.sudden", "bloc", "appraisal", "decision", award_id=MERIT), RuleValueWrong),
-        (rule("bloc_ballot.tie", "coin"), RuleValueWrong),
-        (rule("bloc_ballot.second_ballots", "1", award_id=MERIT), RequiredRuleMissing),
-        (rule("policy.equal_scores", "group"), RequiredRuleMissing),
-        (rule("cut_off", "10/12"), AwardUnknown),
-        (rule("cut_off", "10/12", award_id="none"), AwardUnknown),
-        (rule("route.sudden", "appraisal", "decision", award_id=FLAG), AwardUnknown),
-        (rule("decided_by", "chairman", award_id=FLAG), Unknown),
+        (build_own_rule("council_ballot.quorum", "1/2"), RuleBelowLaw),
+        (build_own_rule("council_ballot.secret", "no", award_id=FLAG), RuleBelowLaw),
+        (build_own_rule("dossier", "submission_letter", award_id=FLAG), RuleBelowLaw),
+        (build_own_rule("prize.collective", "0,5", award_id=FLAG), RuleBelowLaw),
+        (build_own_rule("council_ballot.quorum", "75%"), RuleValueWrong),
+        (build_own_rule("council_ballot.quorum"), RuleValueWrong),
+        (build_own_rule("limit.signing_limit_working_days", "0"), RuleValueWrong),
+        (build_own_rule("cut_off", "31/2", award_id=FLAG), RuleValueWrong),
+        (build_own_rule("limit.signing_limit_working_days", "1000000"), RuleValueWrong),
+        (build_own_rule("council_ballot.quorum", "3/4", "4/5"), RuleValueWrong),
+        (build_own_rule("prize.collective", "1e999", award_id=FLAG), RuleValueWrong),
+        (build_own_rule("dossier", "submission_letter", "a_cake", award_id=MERIT), RuleValueWrong),
+        (build_own_rule("route.sudden", "bloc", "appraisal", "decision", award_id=MERIT), RuleValueWrong),
+        (build_own_rule("bloc_ballot.tie", "coin"), RuleValueWrong),
+        (build_own_rule("bloc_ballot.second_ballots", "1", award_id=MERIT), RequiredRuleMissing),
+        (build_own_rule("policy.equal_scores", "group"), RequiredRuleMissing),
+        (build_own_rule("cut_off", "10/12"), AwardUnknown),
+        (build_own_rule("cut_off", "10/12", award_id="none"), AwardUnknown),
+        (build_own_rule("route.sudden", "appraisal", "decision", award_id=FLAG), AwardUnknown),
+        (build_own_rule("decided_by", "chairman", award_id=FLAG), Unknown),
     ],
     ids=lambda one: one.key if isinstance(one, OwnRule) else "",
 )
@@ -141,8 +141,8 @@ def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(wrong, refu
 
 
 def test_what_another_rule_rests_on_is_not_taken_back_under_it():
-    quota = rule("bloc_ballot.quota", "2", award_id=MERIT)
-    own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
+    quota = build_own_rule("bloc_ballot.quota", "2", award_id=MERIT)
+    own = having(quota, build_own_rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
     with pytest.raises(RequiredRuleMissing):
         PACKS.apply_province_rules(own.without_override(quota)).require_no_new_fault(now, TODAY)
@@ -150,18 +150,18 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
 
 def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
     """The rule was never checked against the Law, as if the Law had changed since."""
-    below, tie = rule("council_ballot.quorum", "1/2"), rule("council_ballot.tie", "nobody")
+    below, tie = build_own_rule("council_ballot.quorum", "1/2"), build_own_rule("council_ballot.tie", "nobody")
     packs = PACKS.apply_province_rules(having(below, tie))
     assert [*packs.list_rejected_rules(TODAY)] == [below]
     assert isinstance(packs.list_rejected_rules(TODAY)[below], RuleBelowLaw)
     ballot = packs.packs()[-1].award(MERIT).council_ballot
     assert (ballot.quorum, ballot.tie) == (Ratio(2, 3), TieRule.NOBODY)
-    more = having(below, tie, rule("limit.signing_limit_working_days", "3"))
+    more = having(below, tie, build_own_rule("limit.signing_limit_working_days", "3"))
     assert PACKS.apply_province_rules(more).require_no_new_fault(packs, TODAY)
 
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
-    first = rule("council_ballot.quorum", "3/4")
+    first = build_own_rule("council_ballot.quorum", "3/4")
     names = [one.id for one in proposed(first).list_editions()]
     assert names == [one.id for one in proposed(first).list_editions()]
     assert set(names).isdisjoint(one.id for one in PACKS.list_editions())
@@ -174,7 +174,7 @@ def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states(
 
 
 def test_a_change_names_its_source_and_who_says_so():
-    after = proposed(rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
+    after = proposed(build_own_rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
     (found,) = list_edition_differences(LATEST, after)
     assert found.after is not None
     assert (found.after.source, found.after.confirmed) == (SOURCE.source, True)
@@ -184,19 +184,19 @@ def test_a_change_names_its_source_and_who_says_so():
 def test_a_day_of_the_provinces_own_takes_precedence():
     friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
     days = (OwnDay(friday, False, "Lễ", SOURCE), OwnDay(sunday, True, "Làm bù", SOURCE))
-    rulebook = latest_with(*days)
+    rulebook = build_latest_pack_with(*days)
     assert [is_working_day(one, rulebook) for one in (friday, sunday)] == [False, True]
     assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
 
 
 def test_setting_the_same_again_says_so():
-    one = rule("council_ballot.quorum", "3/4")
+    one = build_own_rule("council_ballot.quorum", "3/4")
     with pytest.raises(RuleAlreadySet):
         having(one, one)
 
 
 def test_another_way_asks_for_the_papers_that_the_old_one_did():
-    ours = rule("route.sudden", "appraisal", "council", "decision", award_id=MERIT)
+    ours = build_own_rule("route.sudden", "appraisal", "council", "decision", award_id=MERIT)
     before, after = (
         next(one for one in packs.packs()[-1].award(MERIT).routes if one.kind == "sudden")
         for packs in (PACKS, proposed(ours))
@@ -212,7 +212,7 @@ def test_a_prize_is_written_with_a_comma_or_a_point():
 
 
 def test_a_prize_of_ones_own_goes_with_the_same_order():
-    rulebook = latest_with(rule("prize.collective", "20; 15; 9", award_id="state_order"))
+    rulebook = build_latest_pack_with(build_own_rule("prize.collective", "20; 15; 9", award_id="state_order"))
     order = next(one for one in rulebook.award("state_order").orders if one.endswith("Lao động” hạng Nhất"))
     unit = SubjectKind.COLLECTIVE
     assert calculate_prize(rulebook.award("state_order"), unit, rulebook, TODAY, order) == 50_600_000
@@ -221,7 +221,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order():
 @pytest.mark.slow
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
     def wage(vnd: str, since: str) -> OwnRule:
-        return SetRule(STANDING, "money.base_wage", (vnd, since), SOURCE.source, True).own
+        return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, True).own
 
     own = having(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
     packs = PACKS.proposed("", own, TODAY)
@@ -251,7 +251,7 @@ def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets
         date(2027, 4, 1): (2027,),
     }.items():
         assert PACKS.list_open_award_years(day) == years
-    packs = proposed(rule("policy.last_year_until", "28/2", "1"))
+    packs = proposed(build_own_rule("policy.last_year_until", "28/2", "1"))
     assert packs.list_open_award_years(date(2027, 2, 28)) == (2026, 2027)
     assert packs.list_open_award_years(date(2027, 3, 1)) == (2027,)
     editions = [(one.id, one.sha256) for one in packs.list_editions()]

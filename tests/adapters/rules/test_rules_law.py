@@ -5,7 +5,7 @@ import re
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.quotation import read_cited_text
 from tests.fixtures.province import load_rule_packs
-from tests.support.rows import each_of
+from tests.support.rows import check_each_row
 
 LAW = "Luật 06/2022/QH15"
 
@@ -24,7 +24,7 @@ QUOTED = {
 }
 
 
-@each_of(QUOTED)
+@check_each_row(QUOTED)
 def test_a_clause_cited_from_the_law_says_what_the_pack_quotes(source, phrase):
     assert phrase, "it is cited without being quoted"
     assert phrase in read_cited_text(source)

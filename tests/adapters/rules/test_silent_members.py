@@ -11,7 +11,7 @@ from suyton.domain.rules.sharing import CaseRules
 from suyton.domain.rules.terms import Citation
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.vote_entitlement import count_electorate
-from tests.domain.cases import sitting
+from tests.domain.cases import build_sitting
 from tests.factories.blanks import FLAG, MERIT
 
 FIGHTER = "provincial_emulation_fighter"
@@ -27,7 +27,7 @@ def load_from_page():
 
 
 def count_with_three_silent(rulebook, *award_ids):
-    case = sitting(SittingStage.VOTING)
+    case = build_sitting(SittingStage.VOTING)
     agenda = tuple(replace(case.agenda[0], nomination_id=one, award_id=one) for one in award_ids)
     present = tuple(seat.account_id for seat in case.seats[:12])
     return count_electorate(replace(case, agenda=agenda, present=present), rulebook)

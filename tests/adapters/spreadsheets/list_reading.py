@@ -48,7 +48,7 @@ FORMATS = {
 MERIT = "provincial_certificate_of_merit"
 
 
-def build(text, *merged):
+def build_book(text, *merged):
     """Build a workbook from lines whose cells are separated by `|`."""
     lines = text.strip("\n").split("\n")
     book = build_workbook(*([cell.strip() or None for cell in line.split("|")] for line in lines))
@@ -57,11 +57,11 @@ def build(text, *merged):
     return book
 
 
-def read(kind, book, mapping=None, saved=None):
+def parse_book(kind, book, mapping=None, saved=None):
     mapping = mapping or SpreadsheetMapping()
     return parse_spreadsheet(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
 
 
-def pick(filled, fields):
+def pick_fields(filled, fields):
     assert [fault for row in filled.rows for fault in row.faults] == []
     return ["|".join(row.values[name] for name in fields.split()) for row in filled.rows]

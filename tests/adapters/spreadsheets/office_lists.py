@@ -23,16 +23,16 @@ PEOPLE = [
 ]
 
 
-def written(fill: Callable[[Workbook], object]) -> bytes:
+def build_workbook_file(fill: Callable[[Workbook], object]) -> bytes:
     book, out = Workbook(), BytesIO()
     fill(book)
     book.save(out)
     return out.getvalue()
 
 
-def table(*rows: list[object]) -> bytes:
+def build_table_file(*rows: list[object]) -> bytes:
     def fill(book: Workbook) -> None:
         for row in rows:
             book.worksheets[0].append(row)
 
-    return written(fill)
+    return build_workbook_file(fill)

@@ -11,14 +11,14 @@ from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_an
 from suyton.adapters.spreadsheets.mapping import SavedMapping, SpreadsheetMapping
 from suyton.domain.text.phrases import trim_name
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
-from tests.adapters.spreadsheets.list_reading import FORMATS, build, pick
+from tests.adapters.spreadsheets.list_reading import FORMATS, build_book, pick_fields
 
 EXCELS_DEFAULT = "mm-dd-yy"
 """What openpyxl calls the format that follows the computer's settings."""
 FEW_EXAMPLES = settings(max_examples=40, deadline=None)
 
 
-def read(kind, book, **answers):
+def parse_sheets(kind, book, **answers):
     mapping = SpreadsheetMapping(answers=answers)
     pages = read_worksheets_of_any_format(save_workbook(book))
     return parse_worksheets(pages, FORMATS[kind](mapping), mapping, SavedMapping())
@@ -45,28 +45,36 @@ def list_date_questions(filled):
 )
 def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, number_format):
     book, asked = build_births(births, number_format), "Ngày sinh: 03/04/1985"
-    filled = read("proposals", book)
+    filled = parse_sheets("proposals", book)
     assert [(one.text, one.value) for one in filled.questions if one.field == "day_order"] == [(asked, "")]
     assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
-    day_first, month_first = (read("proposals", book, day_order={asked: one}) for one in ("day_first", "month_first"))
-    assert pick(day_first, "birth")[:2] == ["03/04/1985", "01/02/1990"]
-    assert pick(month_first, "birth")[:2] == ["04/03/1985", "02/01/1990"]
+    day_first, month_first = (
+        parse_sheets("proposals", book, day_order={asked: one}) for one in ("day_first", "month_first")
+    )
+    assert pick_fields(day_first, "birth")[:2] == ["03/04/1985", "01/02/1990"]
+    assert pick_fields(month_first, "birth")[:2] == ["04/03/1985", "02/01/1990"]
 
 
 @pytest.mark.parametrize("number_format", ["mm/dd/yyyy", "m/d/yy"])
 def test_real_dates_that_are_shown_with_the_month_first_are_guessed_to_be_as_they_are_stored(number_format):
     book, asked = build_births([date(1985, 3, 4), date(1990, 1, 2)], number_format), "Ngày sinh: 03/04/1985"
-    filled = read("proposals", book)
+    filled = parse_sheets("proposals", book)
     assert [(one.text, one.guess) for one in filled.questions if one.field == "day_order"] == [(asked, "month_first")]
-    assert pick(filled, "birth") == ["04/03/1985", "02/01/1990"]
-    assert pick(read("proposals", book, day_order={asked: "day_first"}), "birth") == ["03/04/1985", "01/02/1990"]
+    assert pick_fields(filled, "birth") == ["04/03/1985", "02/01/1990"]
+    assert pick_fields(parse_sheets("proposals", book, day_order={asked: "day_first"}), "birth") == [
+        "03/04/1985",
+        "01/02/1990",
+    ]
 
 
 def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():
     book = build_births(["03/04/1985", "25/11/1979", "11/25/1979"], "@")
-    asked = list_date_questions(read("proposals", book, day_order={"Ngày sinh: 03/04/1985": "each_date"}))
+    asked = list_date_questions(parse_sheets("proposals", book, day_order={"Ngày sinh: 03/04/1985": "each_date"}))
     assert "03/04/1985 (d/m?)" in asked
-    assert pick(read("proposals", book, birth={"03/04/1985 (d/m?)": "04/03/1985"}), "birth")[0] == "04/03/1985"
+    assert (
+        pick_fields(parse_sheets("proposals", book, birth={"03/04/1985 (d/m?)": "04/03/1985"}), "birth")[0]
+        == "04/03/1985"
+    )
 
 
 @pytest.mark.parametrize(
@@ -79,18 +87,18 @@ def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():
     ],
 )
 def test_a_stored_date_whose_order_the_sheet_shows_needs_no_answer(other, number_format):
-    filled = read("proposals", build_births([date(1985, 3, 4), other], number_format))
-    assert (pick(filled, "birth")[0], list_date_questions(filled)) == ("04/03/1985", [])
+    filled = parse_sheets("proposals", build_births([date(1985, 3, 4), other], number_format))
+    assert (pick_fields(filled, "birth")[0], list_date_questions(filled)) == ("04/03/1985", [])
 
 
 def test_the_order_is_a_guess_if_no_date_in_excels_default_format_tells_it():
     book = build_births([date(1985, 3, 4), date(1990, 1, 2)], EXCELS_DEFAULT)
-    filled = read("proposals", book)
+    filled = parse_sheets("proposals", book)
     [question] = (one for one in filled.questions if one.field == "day_order")
-    assert (question.guess, pick(filled, "birth")) == ("day_first", ["04/03/1985", "02/01/1990"])
+    assert (question.guess, pick_fields(filled, "birth")) == ("day_first", ["04/03/1985", "02/01/1990"])
     assert [error for entry in filled.rows for error in entry.faults] == []
-    answered = read("proposals", book, day_order={question.text: "month_first"})
-    assert pick(answered, "birth") == ["03/04/1985", "01/02/1990"]
+    answered = parse_sheets("proposals", book, day_order={question.text: "month_first"})
+    assert pick_fields(answered, "birth") == ["03/04/1985", "01/02/1990"]
 
 
 @pytest.mark.parametrize(("shown", "style"), [("05/01/22", "month_first"), ("01/05/2022", "plain")])
@@ -109,10 +117,10 @@ def test_dates_typed_into_an_american_excel_are_read_as_they_were_meant(days, nu
     meant = [date(1979, 11, 25), *days]
     stored = [date(one.year, one.day, one.month) if one.day <= 12 else f"{one:%d/%m/%Y}" for one in meant]
     book = build_births(stored, number_format)
-    asked = list_date_questions(read("proposals", book))
+    asked = list_date_questions(parse_sheets("proposals", book))
     assert len(asked) <= 1
-    filled = read("proposals", book, day_order=dict.fromkeys(asked, "day_first"))
-    assert pick(filled, "birth") == [f"{one:%d/%m/%Y}" for one in meant]
+    filled = parse_sheets("proposals", book, day_order=dict.fromkeys(asked, "day_first"))
+    assert pick_fields(filled, "birth") == [f"{one:%d/%m/%Y}" for one in meant]
 
 
 @pytest.mark.slow
@@ -127,9 +135,9 @@ def test_dates_typed_into_an_american_excel_are_read_as_they_were_meant(days, nu
 def test_a_name_is_the_same_whatever_its_list_puts_around_it(before, name, after):
     cell = before + name + after
     proposals = build_workbook(["Tên tập thể", "Đơn vị", "Đề nghị"], [cell, cell, "Giấy khen"])
-    assert pick(read("proposals", proposals), "subject_name address") == [f"{name}|{name}"]
+    assert pick_fields(parse_sheets("proposals", proposals), "subject_name address") == [f"{name}|{name}"]
     units = build_workbook(["Tên đơn vị", "Đơn vị cấp trên"], [cell, cell])
-    assert pick(read("units", units), "name parent") == [f"{name}|{name}"]
+    assert pick_fields(parse_sheets("units", units), "name parent") == [f"{name}|{name}"]
 
 
 @pytest.mark.parametrize("name", ["3M Việt Nam", "19-5 Mầm non", "34/QĐ-SYT", "H'Hen Niê"])
@@ -142,7 +150,7 @@ def test_a_name_keeps_a_beginning_that_is_no_bullet(name):
 @given(st.lists(st.sampled_from(["Khối Một", "Khối Hai", "Khối Ba", None]), min_size=1, max_size=6))
 def test_an_empty_cell_is_empty_or_a_guess_and_never_a_guess_in_a_column_that_repeats(blocs):
     rows = ([bloc, f"Sở Số {number}"] for number, bloc in enumerate(blocs))
-    filled = read("units", build_workbook(["Khối", "Tên đơn vị"], *rows))
+    filled = parse_sheets("units", build_workbook(["Khối", "Tên đơn vị"], *rows))
     written = list(filter(None, blocs))
     above = ""
     for bloc, entry in zip(blocs, filled.rows, strict=True):
@@ -152,13 +160,13 @@ def test_an_empty_cell_is_empty_or_a_guess_and_never_a_guess_in_a_column_that_re
 
 
 def test_nothing_is_carried_below_a_merged_cell():
-    book = build("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Sở Tư pháp\n|Hội Chữ thập đỏ", "A2:A3")
-    assert pick(read("units", book), "bloc") == ["Khối Một", "Khối Một", ""]
+    book = build_book("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Sở Tư pháp\n|Hội Chữ thập đỏ", "A2:A3")
+    assert pick_fields(parse_sheets("units", book), "bloc") == ["Khối Một", "Khối Một", ""]
 
 
 def test_a_carried_value_can_be_refused_for_its_rows_alone():
-    book = build("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Hội Chữ thập đỏ")
-    assert pick(read("units", book, bloc={"Khối Một": "-"}), "bloc") == ["Khối Một", ""]
+    book = build_book("Khối|Tên đơn vị\nKhối Một|Sở Y tế\n|Hội Chữ thập đỏ")
+    assert pick_fields(parse_sheets("units", book, bloc={"Khối Một": "-"}), "bloc") == ["Khối Một", ""]
 
 
 @pytest.mark.parametrize(
@@ -172,4 +180,4 @@ def test_a_carried_value_can_be_refused_for_its_rows_alone():
     ],
 )
 def test_a_units_kind_is_guessed_from_a_word(text, kind):
-    assert pick(read("units", build(f"Tên đơn vị|Loại\nĐơn vị Một|{text}")), "kind") == [kind]
+    assert pick_fields(parse_sheets("units", build_book(f"Tên đơn vị|Loại\nĐơn vị Một|{text}")), "kind") == [kind]

@@ -5,7 +5,7 @@ import pytest
 from api.features.list_import.import_steps import format_grouped_cell_errors
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from tests.adapters.spreadsheets.list_reading import CONTEXT, MERIT, build, pick, read
+from tests.adapters.spreadsheets.list_reading import CONTEXT, MERIT, build_book, parse_book, pick_fields
 
 
 def list_open_questions(filled):
@@ -13,9 +13,9 @@ def list_open_questions(filled):
 
 
 def read_nominee(cell, **answers):
-    book = build("STT|Họ và tên|Chức vụ|Đề nghị\n1|?|Bác sĩ|Bằng khen")
+    book = build_book("STT|Họ và tên|Chức vụ|Đề nghị\n1|?|Bác sĩ|Bằng khen")
     book.active["B2"] = cell
-    return read("proposals", book, SpreadsheetMapping(answers=answers))
+    return parse_book("proposals", book, SpreadsheetMapping(answers=answers))
 
 
 @pytest.mark.parametrize(
@@ -29,7 +29,7 @@ def read_nominee(cell, **answers):
 )
 def test_titles_are_taken_off_a_name_and_shown(cell):
     filled = read_nominee(cell)
-    assert pick(filled, "subject_name") == ["Vũ Thị Na"]
+    assert pick_fields(filled, "subject_name") == ["Vũ Thị Na"]
     assert (cell, "Vũ Thị Na") in [(one.text, one.guess) for one in filled.questions]
 
 
@@ -37,7 +37,7 @@ def test_titles_are_taken_off_a_name_and_shown(cell):
     "cell", ["H'Hen Niê", "Và A Sùng", "Cô Văn Tá", "Ksor Y Bhăm", "Lê Thị Lan (1985)", "Lê Thị Lan (Khoa Nội)"]
 )
 def test_an_unusual_name_is_left_alone(cell):
-    assert pick(read_nominee(cell), "subject_name") == [cell]
+    assert pick_fields(read_nominee(cell), "subject_name") == [cell]
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_what_does_not_look_like_one_name_is_asked_about(cell):
 )
 def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_as):
     filled = read_nominee(cell, subject_name={cell: answer})
-    assert pick(filled, "subject_name honorific") == read_as
+    assert pick_fields(filled, "subject_name honorific") == read_as
     assert filled.collect_reusable_corrections().answers == {}
 
 
@@ -81,8 +81,8 @@ def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_
 )
 def test_a_nominee_keeps_the_post_and_workplace_beside_the_name(cell, typed, read_as):
     mapping = SpreadsheetMapping(answers={"subject_name": {cell: typed}})
-    filled = read("proposals", build(f"STT|Họ và tên|Đề nghị\n1|{cell}|Bằng khen"), mapping)
-    assert pick(filled, "subject_name honorific post address") == [read_as]
+    filled = parse_book("proposals", build_book(f"STT|Họ và tên|Đề nghị\n1|{cell}|Bằng khen"), mapping)
+    assert pick_fields(filled, "subject_name honorific post address") == [read_as]
 
 
 @pytest.mark.parametrize(
@@ -94,30 +94,32 @@ def test_a_nominee_keeps_the_post_and_workplace_beside_the_name(cell, typed, rea
     ],
 )
 def test_the_words_that_a_nomination_does_not_use_are_noted(cells, unused):
-    filled = read("proposals", build(f"Họ và tên|Chức vụ|Đơn vị|Năm sinh|Đề nghị\n{cells}|Bằng khen"))
+    filled = parse_book("proposals", build_book(f"Họ và tên|Chức vụ|Đơn vị|Năm sinh|Đề nghị\n{cells}|Bằng khen"))
     assert filled.rows[0].unused == unused
 
 
 def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():
-    book = build("STT|Họ và tên|Nữ|Bằng khen|LĐTT\n1|Đỗ Thị An|1980|x|2023\n2|Đỗ Thị Ba|1/2/1981|2023|không")
-    asked = list_open_questions(read("proposals", book))
+    book = build_book("STT|Họ và tên|Nữ|Bằng khen|LĐTT\n1|Đỗ Thị An|1980|x|2023\n2|Đỗ Thị Ba|1/2/1981|2023|không")
+    asked = list_open_questions(parse_book("proposals", book))
     assert asked == [("award_id", "LĐTT → 2023"), ("award_id", "Bằng khen → 2023")]
     answers = {"award_id": {"LĐTT → 2023": "-", "Bằng khen → 2023": MERIT}}
-    filled = read("proposals", book, SpreadsheetMapping(answers=answers))
-    assert pick(filled, "subject_name honorific award_id") == [f"Đỗ Thị An|ms|{MERIT}", f"Đỗ Thị Ba|ms|{MERIT}"]
+    filled = parse_book("proposals", book, SpreadsheetMapping(answers=answers))
+    assert pick_fields(filled, "subject_name honorific award_id") == [f"Đỗ Thị An|ms|{MERIT}", f"Đỗ Thị Ba|ms|{MERIT}"]
 
 
 def test_people_are_found_by_their_names_whatever_the_heading():
-    book = build("DANH SÁCH CẤP TÀI KHOẢN\nĐơn vị|Cán bộ phụ trách thi đua|Tài khoản\nSYT tỉnh|NGÔ VĂN THẮNG|thangnv")
-    assert pick(read("people", book), "name office unit") == ["Ngô Văn Thắng|unit_officer|y-te"]
+    book = build_book(
+        "DANH SÁCH CẤP TÀI KHOẢN\nĐơn vị|Cán bộ phụ trách thi đua|Tài khoản\nSYT tỉnh|NGÔ VĂN THẮNG|thangnv"
+    )
+    assert pick_fields(parse_book("people", book), "name office unit") == ["Ngô Văn Thắng|unit_officer|y-te"]
 
 
 @pytest.mark.parametrize(
     ("heading", "read_as"), [("Gương điển hình", "Ngô Văn Thắng|Khoa Nhi"), ("Người đại diện", "Khoa Nhi|")]
 )
 def test_a_column_of_people_is_the_nominee_unless_they_stand_for_their_unit(heading, read_as):
-    book = build(f"TT|Đơn vị|{heading}|Đề nghị\n1|Khoa Nhi|NGÔ VĂN THẮNG|Giấy khen")
-    assert pick(read("proposals", book), "subject_name address") == [read_as]
+    book = build_book(f"TT|Đơn vị|{heading}|Đề nghị\n1|Khoa Nhi|NGÔ VĂN THẮNG|Giấy khen")
+    assert pick_fields(parse_book("proposals", book), "subject_name address") == [read_as]
 
 
 def test_a_cell_is_named_once_however_many_awards_its_row_has():

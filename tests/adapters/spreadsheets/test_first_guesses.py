@@ -5,7 +5,7 @@ from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
-from tests.adapters.spreadsheets.list_reading import MERIT, build, pick, read
+from tests.adapters.spreadsheets.list_reading import MERIT, build_book, parse_book, pick_fields
 
 WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
 
@@ -28,8 +28,8 @@ WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
     ],
 )
 def test_a_name_is_read_whole_and_alone(headings, cells, merged, honorific):
-    book = build(f"STT|{headings}|Hình thức khen thưởng\n1|{cells}|LĐTT", *merged)
-    assert pick(read("proposals", book), "subject_name honorific") == [f"Nông Thị Huệ|{honorific}"]
+    book = build_book(f"STT|{headings}|Hình thức khen thưởng\n1|{cells}|LĐTT", *merged)
+    assert pick_fields(parse_book("proposals", book), "subject_name honorific") == [f"Nông Thị Huệ|{honorific}"]
 
 
 AWARD_LISTS = {
@@ -110,7 +110,7 @@ AWARD_LISTS = {
 
 @pytest.mark.parametrize("name", AWARD_LISTS)
 def test_every_award_of_a_row_is_proposed(name):
-    assert pick(read("proposals", build(AWARD_LISTS[name])), "subject_name award_id") == [
+    assert pick_fields(parse_book("proposals", build_book(AWARD_LISTS[name])), "subject_name award_id") == [
         f"Nông Thị Huệ|{WORKER}",
         f"Ma Văn Khải|{WORKER}",
         f"Ma Văn Khải|{FIGHTER}",
@@ -129,7 +129,7 @@ def test_every_award_of_a_row_is_proposed(name):
     ],
 )
 def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
-    [row] = read("proposals", build(f"Họ và tên|Hình thức khen thưởng\nLê Văn An|{text}")).rows
+    [row] = parse_book("proposals", build_book(f"Họ và tên|Hình thức khen thưởng\nLê Văn An|{text}")).rows
     assert (row.values["award_id"], bool(row.faults)) == (award, not award)
 
 
@@ -154,7 +154,7 @@ def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
 )
 def test_a_post_and_a_workplace_give_the_occupation(post, workplace, occupation):
     text = f"Họ tên|Chức vụ|Đơn vị công tác|Danh hiệu\nLê Văn An|{post}|{workplace}|LĐTT"
-    [row] = read("proposals", build(text)).rows
+    [row] = parse_book("proposals", build_book(text)).rows
     found = [row.values[name] for name in ("post", "address", "occupation")]
     assert found == [post, workplace, occupation]
 
@@ -168,7 +168,7 @@ def test_groups_and_names_tell_collectives_from_people():
         1|Nam Mẫu|Bằng khen
         II|Cá nhân
         1|Nông Thị Huệ|Bằng khen"""
-    assert pick(read("proposals", build(text)), "subject_kind award_id") == [
+    assert pick_fields(parse_book("proposals", build_book(text)), "subject_kind award_id") == [
         "collective|advanced_labour_collective",
         f"individual|{WORKER}",
         f"collective|{MERIT}",
@@ -177,15 +177,15 @@ def test_groups_and_names_tell_collectives_from_people():
 
 
 def test_a_short_list_is_not_mistaken_for_ticks_or_groups():
-    [row] = read("proposals", build("TT|Họ tên|Danh hiệu\n1|Lê Văn An|LĐTT")).rows
+    [row] = parse_book("proposals", build_book("TT|Họ tên|Danh hiệu\n1|Lê Văn An|LĐTT")).rows
     assert row.values["subject_kind"] == "individual"
-    filled = read("proposals", build("Đề nghị Giấy khen\nTT|Tên tập thể\n1|Tập thể cơ quan Sở"))
-    assert pick(filled, "subject_name") == ["Tập thể cơ quan Sở"]
+    filled = parse_book("proposals", build_book("Đề nghị Giấy khen\nTT|Tên tập thể\n1|Tập thể cơ quan Sở"))
+    assert pick_fields(filled, "subject_name") == ["Tập thể cơ quan Sở"]
 
 
 def test_a_group_does_not_inherit_the_award_of_the_one_before():
     text = "STT|Họ tên\nI|Bằng khen\n1|Lê Văn An\nII|Thầy thuốc ưu tú\n1|Lê Văn Ba\nIII|Khác\n1|Lê Tư"
-    assert [row.values["award_id"] for row in read("proposals", build(text)).rows] == [MERIT, "", ""]
+    assert [row.values["award_id"] for row in parse_book("proposals", build_book(text)).rows] == [MERIT, "", ""]
 
 
 def test_ditto_marks_and_merged_headings_are_read():
@@ -194,37 +194,37 @@ def test_ditto_marks_and_merged_headings_are_read():
         ||Nam|Nữ
         1|Nông Thị Huệ||1985|Chuyên viên|LĐTT|Làm tốt
         2|Ma Văn Khải|1979||nt|-nt-|\""""
-    book = build(text, "A1:A2", "B1:B2", "C1:D1", "E1:E2")
-    assert pick(read("proposals", book), "honorific post award_id summary") == [
+    book = build_book(text, "A1:A2", "B1:B2", "C1:D1", "E1:E2")
+    assert pick_fields(parse_book("proposals", book), "honorific post award_id summary") == [
         f"{honorific}|Chuyên viên|{WORKER}|Làm tốt" for honorific in ("ms", "mr")
     ]
 
 
 def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
-    book = build("Họ tên|Danh hiệu\nLê Văn An|LĐTT\nLê Văn Ba|LĐTT\nLê Văn Tư|LĐTT")
+    book = build_book("Họ tên|Danh hiệu\nLê Văn An|LĐTT\nLê Văn Ba|LĐTT\nLê Văn Tư|LĐTT")
     book.copy_worksheet(book.active).sheet_state = "hidden"
     book.active.row_dimensions[3].hidden = True
     book.active["A4"].font = Font(strike=True)
-    filled = read("proposals", book)
-    assert pick(filled, "subject_name") == ["Lê Văn An"]
+    filled = parse_book("proposals", book)
+    assert pick_fields(filled, "subject_name") == ["Lê Văn An"]
     assert [row.reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
     assert filled.tables[1].reason == "hidden_sheet"
     tables = TableMapping(1, rows={2: False, 4: True}), TableMapping(2, is_read=True, last_row=2)
-    corrected = read("proposals", book, SpreadsheetMapping(tables))
-    assert pick(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
+    corrected = parse_book("proposals", book, SpreadsheetMapping(tables))
+    assert pick_fields(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
 
 
 def test_corrected_headings_and_answers_serve_for_the_next_list():
     text = "Bảng kê|năm 2026\nNgười|Mục xin\nLê Văn An|Loại A\nLê Văn Ba|Loại A\nLê Văn Tư|Loại B"
     table = TableMapping(header_row=2, columns={"B": "award_id"})
-    asked = read("proposals", build(text), SpreadsheetMapping((table,))).questions
+    asked = parse_book("proposals", build_book(text), SpreadsheetMapping((table,))).questions
     assert [(one.text, one.rows) for one in asked if one.text] == [("Loại A", 2), ("Loại B", 1)]
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
-    filled = read("proposals", build(text), SpreadsheetMapping((table,), answers))
-    assert pick(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
+    filled = parse_book("proposals", build_book(text), SpreadsheetMapping((table,), answers))
+    assert pick_fields(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
     saved = filled.collect_reusable_corrections()
-    later = read("proposals", build("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)
-    assert pick(later, "subject_name award_id summary") == [f"Hà Thị Mai|{WORKER}|"]
+    later = parse_book("proposals", build_book("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)
+    assert pick_fields(later, "subject_name award_id summary") == [f"Hà Thị Mai|{WORKER}|"]
 
 
 UNIT_LISTS = {
@@ -262,7 +262,7 @@ UNIT_LISTS = {
 
 @pytest.mark.parametrize("name", UNIT_LISTS)
 def test_only_units_become_units(name):
-    assert pick(read("units", build(UNIT_LISTS[name])), "name bloc place") == [
+    assert pick_fields(parse_book("units", build_book(UNIT_LISTS[name])), "name bloc place") == [
         "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",
         "UBND xã Pác Nghè|Khối thi đua Phía bắc|",
     ]
@@ -270,12 +270,12 @@ def test_only_units_become_units(name):
 
 def test_a_cell_cannot_become_thousands_of_entries():
     with pytest.raises(FileUnusable, match="too_many"):
-        read("units", build("Tên đơn vị|Khối\n" + "A;" * 3000 + "|Khối B"))
+        parse_book("units", build_book("Tên đơn vị|Khối\n" + "A;" * 3000 + "|Khối B"))
 
 
 def test_a_bloc_of_schools_is_not_a_bloc_leader():
     text = "STT|Tên đơn vị|Ghi chú\nI|Khối Trường THPT\n1|Trường A|Khối trường học"
-    assert pick(read("units", build(text)), "bloc place") == ["Khối Trường THPT|"]
+    assert pick_fields(parse_book("units", build_book(text)), "bloc place") == ["Khối Trường THPT|"]
 
 
 def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
@@ -285,7 +285,7 @@ def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
         2|Sằm Văn|Quý||Cán bộ đơn vị, Sở Y tế
         3|Ông Hà Văn|Ba|Sở Y tế|Ủy viên Hội đồng
         4|Hà Thị|Tư||Văn thư"""
-    assert pick(read("people", build(text, "B1:C1")), "name office unit") == [
+    assert pick_fields(parse_book("people", build_book(text, "B1:C1")), "name office unit") == [
         "Lèng Thị Nhung|unit_officer|y-te",
         "Sằm Văn Quý|unit_officer|y-te",
         "Hà Văn Ba|council_member|",
@@ -295,29 +295,36 @@ def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
 
 @pytest.mark.parametrize("cells", ["Sở Y tế|Văn thư", "|Văn thư, Sở Y tế"])
 def test_the_clerk_of_a_department_is_not_made_the_clerk_of_the_province(cells):
-    filled = read("people", build(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
+    filled = parse_book("people", build_book(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
     assert [(one.text, one.value) for one in filled.questions] == [("Văn thư, Sở Y tế", "")]
 
 
 def test_a_school_list_gives_its_award_in_the_title_and_withdraws_in_a_remark():
-    book = build("""
+    book = build_book("""
         DANH SÁCH GIÁO VIÊN ĐỀ NGHỊ CÔNG NHẬN DANH HIỆU CHIẾN SĨ THI ĐUA CƠ SỞ
         TT|Trường|Học vị, họ tên|Nhiệm vụ được giao|Ghi chú
         1|THPT Ba Bể|Hà Thị Mai|Phó Chánh VP|Rút kinh nghiệm
         2||Ma Văn Bộ|Tổ trưởng|Đã rút hồ sơ""")
-    filled = read("proposals", book)
-    assert pick(filled, "subject_name address occupation award_id") == [f"Hà Thị Mai|THPT Ba Bể|other_leader|{FIGHTER}"]
+    filled = parse_book("proposals", book)
+    assert pick_fields(filled, "subject_name address occupation award_id") == [
+        f"Hà Thị Mai|THPT Ba Bể|other_leader|{FIGHTER}"
+    ]
     assert filled.tables[0].rows[-1].reason == "withdrawn"
 
 
 def test_lines_of_a_decision_are_read_as_a_list():
-    book = build("Cụm thi đua số 1: gồm 2 đơn vị\na) Sở Ngoại vụ - Cụm trưởng;\nb) Sở Du lịch.")
-    assert pick(read("units", book), "name bloc place") == [
+    book = build_book("Cụm thi đua số 1: gồm 2 đơn vị\na) Sở Ngoại vụ - Cụm trưởng;\nb) Sở Du lịch.")
+    assert pick_fields(parse_book("units", book), "name bloc place") == [
         "Sở Ngoại vụ|Cụm thi đua số 1|leader",
         "Sở Du lịch|Cụm thi đua số 1|",
     ]
-    book = build("1. Ông Cao Minh Hiển, Giám đốc Sở Y tế - Ủy viên;\n2. Mời bà La Thị Quế, Chủ tịch Hội A, Ủy viên.")
-    assert pick(read("people", book), "name office") == ["Cao Minh Hiển|council_member", "La Thị Quế|council_member"]
+    book = build_book(
+        "1. Ông Cao Minh Hiển, Giám đốc Sở Y tế - Ủy viên;\n2. Mời bà La Thị Quế, Chủ tịch Hội A, Ủy viên."
+    )
+    assert pick_fields(parse_book("people", book), "name office") == [
+        "Cao Minh Hiển|council_member",
+        "La Thị Quế|council_member",
+    ]
 
 
 @pytest.mark.parametrize("gap", ["|", "||"])
@@ -329,7 +336,7 @@ def test_lists_side_by_side_are_tables_of_their_own_under_a_shared_title(gap):
         2|La Văn Bảo|Lái xe
         II. Chiến sĩ thi đua cơ sở
         1|La Văn Du|Lái xe{gap}2|La Văn Em|Kế toán"""
-    assert pick(read("proposals", build(text)), "subject_name post award_id") == [
+    assert pick_fields(parse_book("proposals", build_book(text)), "subject_name post award_id") == [
         f"La Văn An|Lái xe|{WORKER}",
         f"La Văn Bảo|Lái xe|{WORKER}",
         f"La Văn Du|Lái xe|{FIGHTER}",
@@ -344,19 +351,19 @@ def test_lists_side_by_side_keep_their_own_titles_and_split_names():
         Họ|Tên|Chức vụ|Họ|Tên|Chức vụ
         La Văn|An|Lái xe|La Văn|Cư|Lái xe"""
     expected = [f"La Văn An|{WORKER}", f"La Văn Cư|{FIGHTER}"]
-    assert pick(read("proposals", build(text)), "subject_name award_id") == expected
+    assert pick_fields(parse_book("proposals", build_book(text)), "subject_name award_id") == expected
 
 
 def test_a_name_heading_may_be_divided_before_its_last_word():
-    book = build("TT|Họ và|tên|Vai trò\n1|Đỗ Minh|Uyên|Ủy viên Hội đồng")
-    assert pick(read("people", book), "name") == ["Đỗ Minh Uyên"]
+    book = build_book("TT|Họ và|tên|Vai trò\n1|Đỗ Minh|Uyên|Ủy viên Hội đồng")
+    assert pick_fields(parse_book("people", book), "name") == ["Đỗ Minh Uyên"]
 
 
 @pytest.mark.parametrize(
     "remark", ["Không xét (nghỉ quá 3 tháng)", "Không xét do nghỉ ốm", "(Đã rút)", "Xin rút, lý do cá nhân"]
 )
 def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
-    filled = read("proposals", build(f"Họ tên|Danh hiệu|Ghi chú\nLa Văn Sơn|LĐTT|{remark}"))
+    filled = parse_book("proposals", build_book(f"Họ tên|Danh hiệu|Ghi chú\nLa Văn Sơn|LĐTT|{remark}"))
     assert (filled.rows, filled.tables[0].rows[1].reason) == ((), "withdrawn")
 
 
@@ -371,5 +378,5 @@ def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
     ],
 )
 def test_the_column_of_the_awarding_body_decides_which_award_is_proposed(award, giver, award_id):
-    [row] = read("proposals", build(f"Họ tên|Danh hiệu|Cấp khen\nLa Văn Sơn|{award}|{giver}")).rows
+    [row] = parse_book("proposals", build_book(f"Họ tên|Danh hiệu|Cấp khen\nLa Văn Sơn|{award}|{giver}")).rows
     assert (row.values["award_id"], bool(row.faults)) == (award_id, not award_id)

@@ -22,12 +22,12 @@ from tests.adapters.spreadsheets.file_builders import (
 )
 
 
-def read(content):
+def read_sheets(content):
     return read_worksheets(BytesIO(content))
 
 
 def read_texts(content):
-    [page] = read(content)
+    [page] = read_sheets(content)
     return list_texts(page)
 
 
@@ -52,7 +52,7 @@ def test_xlsx_marks_hidden_sheets_and_hidden_or_struck_rows():
     book.active["B3"].font = Font(strike=True)
     book.active["B1"].font = Font(strike=False)
     book.copy_worksheet(book.active).sheet_state = "hidden"
-    shown, hidden = read(save_workbook(book))
+    shown, hidden = read_sheets(save_workbook(book))
     assert (shown.is_hidden, hidden.is_hidden) == (False, True)
     assert (shown.hidden_rows, list_struck_rows(shown)) == ({2}, [3, 4])
 
@@ -69,16 +69,16 @@ def test_ods_marks_hidden_sheets_and_hidden_or_struck_rows():
         + build_ods_row('<text:span text:style-name="line">Mận</text:span>')
         + build_ods_row('<text:span text:style-name="line">Mận</text:span> Mơ')
     )
-    [shown] = read(build_ods(rows, styles=styles))
-    [hidden] = read(build_ods(rows, styles=styles, table='table:style-name="gone"'))
+    [shown] = read_sheets(build_ods(rows, styles=styles))
+    [hidden] = read_sheets(build_ods(rows, styles=styles, table='table:style-name="gone"'))
     assert (shown.is_hidden, hidden.is_hidden) == (False, True)
     assert (shown.hidden_rows, list_struck_rows(shown)) == ({2}, [3, 4])
 
 
 def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
     sheet, row, font = 0x85, 0x208, 0x31
-    [plain] = read(XLS)
-    [marked] = read(set_xls_flags({sheet: (4, 0x01), row: (12, 0x20), font: (2, 0x08)}))
+    [plain] = read_sheets(XLS)
+    [marked] = read_sheets(set_xls_flags({sheet: (4, 0x01), row: (12, 0x20), font: (2, 0x08)}))
     assert (plain.is_hidden, plain.hidden_rows, list_struck_rows(plain)) == (False, set(), [])
     assert marked.is_hidden
     assert sorted(marked.hidden_rows) == list_struck_rows(marked) == [1, 2, 3, 4]
@@ -87,7 +87,7 @@ def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
 def test_a_formula_that_gives_empty_text_is_an_empty_cell():
     formula = '<f>IF(B1="","",1)</f>'
     content = build_xlsx_row(f'<c t="str">{formula}<v></v></c><c t="str">{formula}<v>Huệ</v></c><c>{formula}<v/></c>')
-    [page] = read(content)
+    [page] = read_sheets(content)
     assert [(cell.place, cell.fault) for cell in page.rows[1].values()] == [("Sheet!B1", ""), ("Sheet!C1", "formula")]
 
 
@@ -109,13 +109,13 @@ PLAIN_PARTS = unzip_parts(PLAIN)
     ids=["backslashes", "capitals", "no styles", "unlisted style", "empty style", "fill", "family"],
 )
 def test_a_workbook_with_faults_that_excel_tolerates_is_read_with_its_formatting(content):
-    [page] = read(content)
+    [page] = read_sheets(content)
     assert (list_texts(page), page.lacks_formatting) == ([["Huệ", "7"]], False)
 
 
 def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
     cell_style, unknown_font = 0xE0, (1, 0x7F)
-    [page] = read(set_xls_flags({cell_style: unknown_font}))
+    [page] = read_sheets(set_xls_flags({cell_style: unknown_font}))
     assert list_texts(page)[1] == ["Nguyễn Thị Lan", "LĐTT", "01/07/2026"]
     assert (page.merged, page.lacks_formatting) == (((2, 2, 4, 2),), True)
 
@@ -132,7 +132,7 @@ def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
     ],
 )
 def test_an_ods_cell_is_read_as_it_is_shown(text, cell, shown):
-    [page] = read(build_ods(build_ods_row(text, cell=cell)))
+    [page] = read_sheets(build_ods(build_ods_row(text, cell=cell)))
     assert (page.rows[1][1].text, page.rows[1][1].fault) == shown
 
 
@@ -148,7 +148,7 @@ def test_each_table_of_a_word_file_is_a_worksheet():
     table.cell(1, 0).add_paragraph("Huệ")
     table.cell(2, 0).paragraphs[0].add_run("Ma Văn Khải").font.strike = True
     table.cell(3, 0).paragraphs[0].add_run("Lý Văn Sùng").font.hidden = True
-    letterhead, page = read(save_document(document))
+    letterhead, page = read_sheets(save_document(document))
     assert list_texts(letterhead) == [["SỞ Y TẾ"]]
     assert list_texts(page) == [
         ["DANH SÁCH"],
@@ -164,7 +164,7 @@ def test_each_table_of_a_word_file_is_a_worksheet():
 
 def test_a_word_file_without_a_table_is_refused_with_that_cause():
     with pytest.raises(FileUnusable, match="no_table"):
-        read(save_document(docx.Document()))
+        read_sheets(save_document(docx.Document()))
 
 
 @pytest.mark.parametrize(
@@ -183,14 +183,14 @@ def test_separated_text_is_split_into_its_cells(text, rows):
 
 def test_a_quotation_mark_that_would_swallow_the_rows_below_is_refused():
     with pytest.raises(FileUnusable, match="quote_unclosed") as refusal:
-        read(b'a,b\nc,"d\ne,f\n')
+        read_sheets(b'a,b\nc,"d\ne,f\n')
     assert refusal.value.facts == {"cell": "B2"}
 
 
 @pytest.mark.parametrize("encoding", ["cp1252", "cp1258", "ascii"])
 def test_a_csv_that_lost_its_accents_is_refused_with_that_cause(encoding):
     with pytest.raises(FileUnusable, match="accents_lost") as refusal:
-        read("Sở Y tế,\nUBND xã Khuổi Lùng,\n".encode(encoding, "replace"))
+        read_sheets("Sở Y tế,\nUBND xã Khuổi Lùng,\n".encode(encoding, "replace"))
     assert refusal.value.facts == {"given": "S? Y t?"}
 
 

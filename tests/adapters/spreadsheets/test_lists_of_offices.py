@@ -13,13 +13,13 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, ParsedSpreadsheet, SpreadsheetFormat
-from tests.adapters.spreadsheets.office_lists import PEOPLE, table, written
+from tests.adapters.spreadsheets.office_lists import PEOPLE, build_table_file, build_workbook_file
 
 UNITS = [Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
 HEADS = ["TT", "Họ và tên", "Hình thức khen thưởng (đề nghị)", "Thành tích", "Ghi chú"]
 
 
-def read(content: bytes, columns: list[Column] = PEOPLE) -> ParsedSpreadsheet:
+def parse_list(content: bytes, columns: list[Column] = PEOPLE) -> ParsedSpreadsheet:
     return parse_spreadsheet(BytesIO(content), SpreadsheetFormat(columns))
 
 
@@ -51,7 +51,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         second.append(HEADS)
         second.append([1, "Ma Văn Tú", "“Lao động tiên tiến”", "Đỡ đẻ 12 ca"])
 
-    filled = read(written(fill))
+    filled = parse_list(build_workbook_file(fill))
     assert [(*one.values.values(), one.faults) for one in filled.rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "Mổ 300 ca", []),
         ("Trần Văn Bình", "advanced_worker", "Trực 40 đêm", []),
@@ -62,8 +62,8 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
 
 
 def test_what_stands_below_a_list_of_units_founds_none():
-    filled = read(
-        table(
+    filled = parse_list(
+        build_table_file(
             ["Tên đơn vị", "Khối thi đua"],
             ["Sở Y tế", "Khối Văn hóa - Xã hội"],
             ["Tổng công ty Điện lực"],
@@ -97,7 +97,7 @@ def test_a_cell_is_what_a_person_sees():
             page.cell(page.max_row, 3).number_format = shown
         page["C7"].font = Font(name=".VnTime")
 
-    rows = read(written(fill)).rows
+    rows = parse_list(build_workbook_file(fill)).rows
     assert [one.values["deed"] for one in rows[:6]] == [
         "01/07/2026",
         "98,5%",
@@ -153,13 +153,13 @@ LINES = "Họ tên{0}Hình thức khen thưởng{0}Thành tích\r\nLan{0}LĐTT{0
     ids=["ods", "csv of a Vietnamese Excel", "csv", "unicode text", "csv that names its sign"],
 )
 def test_other_formats_say_the_same(content):
-    (row,) = read(content).rows
+    (row,) = parse_list(content).rows
     assert (*row.values.values(), row.faults) == ("Lan", "advanced_worker", "98%", [])
 
 
 def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats():
     old = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
-    assert [(*one.values.values(),) for one in read(old).rows] == [
+    assert [(*one.values.values(),) for one in parse_list(old).rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "01/07/2026"),
         ("Trần Văn Bình", "advanced_worker", "98%"),
         ("Lê Thị Hoa", "advanced_worker", "17,3"),
@@ -180,11 +180,11 @@ def test_old_fonts_are_read_as_they_draw(typed, font, seen):
 
 
 def test_what_lacks_for_want_of_its_column_names_the_column():
-    [row] = read(table(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
+    [row] = parse_list(build_table_file(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
     assert row.build_cell_error("deed", "fault.missing").facts == {"column": "Thành tích"}
 
 
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():
-    filled = read(table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
+    filled = parse_list(build_table_file(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
     assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
     assert list_skipped(filled) == ["Hết"]

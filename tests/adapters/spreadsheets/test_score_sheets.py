@@ -22,8 +22,8 @@ from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
 from suyton.wording import Wording
-from tests.adapters.documents.uploads.files import packed, unpacked
-from tests.domain.score_tables import TABLE, sheet
+from tests.adapters.documents.uploads.files import build_zip, unpacked
+from tests.domain.score_tables import TABLE, build_sheet
 
 SENTENCES = Wording.load().sentences["vi"]
 LABELS = {
@@ -35,26 +35,26 @@ LABELS = {
 EMPTY = SheetToFill("2024.vhxh", "so-y-te", TABLE)
 
 
-def file_of(lines: tuple[SheetLine, ...]) -> bytes:
+def build_sheet_file(lines: tuple[SheetLine, ...]) -> bytes:
     return sheet_writing.build_score_sheet_xlsx(replace(EMPTY, lines=lines), LABELS)
 
 
-def read(content: bytes, wanted: SheetToFill = EMPTY) -> tuple[SheetLine, ...]:
+def parse_sheet_file(content: bytes, wanted: SheetToFill = EMPTY) -> tuple[SheetLine, ...]:
     return sheet_reading.parse_score_sheet_file(BytesIO(content), wanted)
 
 
-def faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, str]]:
+def list_faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, str]]:
     """Where and what, of every fault."""
     with pytest.raises(SheetFileFaulty) as faulty:
-        read(content, wanted)
+        parse_sheet_file(content, wanted)
     told = json.loads(faulty.value.facts["cells"])
     assert faulty.value.facts["count"] == str(len(told))
     return [(one["place"], one["sentence"].partition(".")[2]) for one in told]
 
 
-def changed(change: Callable[[Workbook], Any]) -> bytes:
+def build_edited_file(change: Callable[[Workbook], Any]) -> bytes:
     """A filled file with something done to it."""
-    workbook = load_workbook(BytesIO(file_of(sheet())))
+    workbook = load_workbook(BytesIO(build_sheet_file(build_sheet())))
     change(workbook)
     out = BytesIO()
     workbook.save(out)
@@ -90,27 +90,27 @@ filled = st.tuples(
 @given(filled)
 @settings(max_examples=40, deadline=None)
 def test_what_is_exported_is_imported_again(lines):
-    assert score_table.validate_and_fill_sheet(TABLE, read(file_of(lines))) == score_table.validate_and_fill_sheet(
-        TABLE, lines
-    )
+    assert score_table.validate_and_fill_sheet(
+        TABLE, parse_sheet_file(build_sheet_file(lines))
+    ) == score_table.validate_and_fill_sheet(TABLE, lines)
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-5", "@SUM(A1)", '=HYPERLINK("http://x")'])
 def test_text_that_looks_like_a_formula_is_written_as_text(text):
-    content = file_of((replace(sheet()[0], reason=text), *sheet()[1:]))
+    content = build_sheet_file((replace(build_sheet()[0], reason=text), *build_sheet()[1:]))
     cell = load_workbook(BytesIO(content)).worksheets[0]["F4"]
     assert (cell.value, cell.data_type, cell.quotePrefix) == (text, "s", True)
     parts = [part for name, part in unpacked(content).items() if "worksheets" in name]
     assert not any(b"<f>" in part or b"<f " in part for part in parts)
-    assert read(content)[0].reason == text
+    assert parse_sheet_file(content)[0].reason == text
 
 
 def test_a_blank_sheet_says_what_is_missing_and_a_name_in_excel_may_hold_control_letters():
-    assert faults(file_of(())) == [("Phiếu chấm!E4", "criterion_missing")] + [
+    assert list_faults(build_sheet_file(())) == [("Phiếu chấm!E4", "criterion_missing")] + [
         (f"Phiếu chấm!E{row}", "criterion_missing") for row in (5, 6)
     ]
-    dirty = replace(sheet()[0], reason="a\x00b\x1fc")
-    assert read(file_of((dirty, *sheet()[1:])))[0].reason == "a\ufffdb\ufffdc"
+    dirty = replace(build_sheet()[0], reason="a\x00b\x1fc")
+    assert parse_sheet_file(build_sheet_file((dirty, *build_sheet()[1:])))[0].reason == "a\ufffdb\ufffdc"
 
 
 def put(**cells: object) -> Callable[[Workbook], None]:
@@ -150,12 +150,12 @@ def put(**cells: object) -> Callable[[Workbook], None]:
     ],
 )
 def test_every_fault_is_named_by_its_cell(cells, expected):
-    found = faults(changed(put(**cells)))
+    found = list_faults(build_edited_file(put(**cells)))
     assert [(where.removeprefix("Phiếu chấm!"), what) for where, what in found] == expected
 
 
 def test_a_number_written_as_text_with_a_decimal_comma_is_read():
-    lines = read(changed(put(E4="58,5")))
+    lines = parse_sheet_file(build_edited_file(put(E4="58,5")))
     assert lines[0].points == Decimal("58.5")
 
 
@@ -169,7 +169,7 @@ def test_a_number_written_as_text_with_a_decimal_comma_is_read():
     ids=["another unit", "another year", "another version of the table"],
 )
 def test_a_sheet_of_another_unit_year_or_table_is_refused(wanted):
-    assert faults(file_of(sheet()), wanted) == [("Phiếu chấm!B1", "other_sheet")]
+    assert list_faults(build_sheet_file(build_sheet()), wanted) == [("Phiếu chấm!B1", "other_sheet")]
 
 
 def test_evidence_that_was_changed_by_hand_is_refused():
@@ -177,7 +177,7 @@ def test_evidence_that_was_changed_by_hand_is_refused():
         page: Any = workbook.worksheets[1]
         page["B4"], page["C5"], page["A6"] = "xyz", "lớn", "Z"
 
-    assert faults(changed(spoil)) == [
+    assert list_faults(build_edited_file(spoil)) == [
         ("Minh chứng!B4", "no_sha256"),
         ("Minh chứng!C5", "no_number"),
         ("Minh chứng!A6", "code_missing"),
@@ -186,21 +186,21 @@ def test_evidence_that_was_changed_by_hand_is_refused():
 
 @pytest.mark.parametrize("content", [b"", b"PK\x03\x04broken", b"%PDF-1.7"], ids=["empty", "broken zip", "pdf"])
 def test_what_is_no_workbook_is_refused(content):
-    assert faults(content) == [("", "no_workbook")]
+    assert list_faults(content) == [("", "no_workbook")]
 
 
 def test_a_zip_that_is_no_workbook_is_refused():
-    assert faults(packed({"hello.txt": b"hello"})) == [("", "no_workbook")]
+    assert list_faults(build_zip({"hello.txt": b"hello"})) == [("", "no_workbook")]
 
 
 def test_a_file_that_is_too_long_is_refused():
-    assert faults(b"x" * (LIMITS.file_bytes + 1)) == [("", "too_large")]
+    assert list_faults(b"x" * (LIMITS.file_bytes + 1)) == [("", "too_large")]
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (LIMITS.unpacked_bytes + 1)})
+    bomb = build_zip(unpacked(build_sheet_file(build_sheet())) | {"xl/bomb.xml": b"0" * (LIMITS.unpacked_bytes + 1)})
     assert len(bomb) < LIMITS.file_bytes
-    assert faults(bomb) == [("", "unpacks_too_large")]
+    assert list_faults(bomb) == [("", "unpacks_too_large")]
 
 
 def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
@@ -217,27 +217,27 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
 
 def with_first_page(content: bytes) -> bytes:
     """The file with the part of its first page exchanged."""
-    parts, page = unpacked(file_of(sheet())), "xl/worksheets/sheet1.xml"
+    parts, page = unpacked(build_sheet_file(build_sheet())), "xl/worksheets/sheet1.xml"
     assert page in parts
-    return packed(parts | {page: content})
+    return build_zip(parts | {page: content})
 
 
 def test_entities_are_not_expanded():
     bomb = b"""<?xml version="1.0"?><!DOCTYPE w [<!ENTITY a "lol"><!ENTITY b "&a;&a;">]>
 <worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData><row r="1">
 <c r="B1" t="inlineStr"><is><t>&b;</t></is></c></row></sheetData></worksheet>"""
-    assert faults(with_first_page(bomb)) == [("", "no_workbook")]
+    assert list_faults(with_first_page(bomb)) == [("", "no_workbook")]
 
 
 def test_a_row_far_below_does_not_make_a_million_rows():
     far = b"""<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>
 <row r="1048576"><c r="A1048576"><v>1</v></c></row></sheetData></worksheet>"""
-    assert faults(with_first_page(far)) == [("Phiếu chấm!B1", "other_sheet")]
+    assert list_faults(with_first_page(far)) == [("Phiếu chấm!B1", "other_sheet")]
 
 
 def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
-    lines = read(changed(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
-    assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])
+    lines = parse_sheet_file(build_edited_file(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
+    assert lines == (replace(build_sheet()[0], points=Decimal("17.3")), *build_sheet()[1:])
 
 
 def test_a_hidden_earlier_copy_of_the_sheet_is_passed_over():
@@ -246,7 +246,7 @@ def test_a_hidden_earlier_copy_of_the_sheet_is_passed_over():
         copy["E4"], copy.sheet_state = 1, "hidden"
         workbook.move_sheet(copy, -2)
 
-    assert read(changed(add_copy)) == read(file_of(sheet()))
+    assert parse_sheet_file(build_edited_file(add_copy)) == parse_sheet_file(build_sheet_file(build_sheet()))
 
 
 def test_a_cover_sheet_is_passed_over():
@@ -255,7 +255,7 @@ def test_a_cover_sheet_is_passed_over():
         for row in range(1, 12):
             cover.cell(row, 2, "SỞ Y TẾ")
 
-    assert any(line.evidence for line in sheet())
-    assert read(changed(add_cover)) == read(file_of(sheet()))
+    assert any(line.evidence for line in build_sheet())
+    assert parse_sheet_file(build_edited_file(add_cover)) == parse_sheet_file(build_sheet_file(build_sheet()))
     other = replace(EMPTY, unit_id="ban-dan-toc")
-    assert faults(changed(add_cover), other) == [("Phiếu chấm!B1", "other_sheet")]
+    assert list_faults(build_edited_file(add_cover), other) == [("Phiếu chấm!B1", "other_sheet")]

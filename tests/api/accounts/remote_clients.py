@@ -3,7 +3,7 @@
 import httpx
 
 
-def someone_at(address: str, service: httpx.AsyncClient) -> httpx.AsyncClient:
+def open_client_from(address: str, service: httpx.AsyncClient) -> httpx.AsyncClient:
     """Return another browser that connects from this IP address."""
     transport = service._transport
     assert isinstance(transport, httpx.ASGITransport)

@@ -59,8 +59,8 @@ async def visitor(client_without_temporal: httpx.AsyncClient, sqlite_database: D
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.add_appointment(KEEPER["login"], held)
-    item = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
-    sqlite_database.cases.record_decision(samples.drafted((item,)))
+    item = samples.store_nomination(sqlite_database, NominationStage.AWAITING_DECISION)
+    sqlite_database.cases.record_decision(samples.build_draft_step((item,)))
     opened = await client_without_temporal.post(f"{API}/session", json=KEEPER)
     now = datetime.now(UTC)
     with sqlite_database.engine.begin() as connection:
@@ -142,8 +142,8 @@ async def test_a_token_that_only_reads_gets_no_link(client_without_temporal):
     keeper = await sign_in_client(client_without_temporal, KEEPER["login"])
     await keeper.act("/people", NEW)
     path = f"/people/{NEW['login']}/link"
-    assert (await keeper.ask(path)).status_code == 200
-    assert read_problem(await reader.ask(path)) == (403, "token_reads_only")
+    assert (await keeper.get(path)).status_code == 200
+    assert read_problem(await reader.get(path)) == (403, "token_reads_only")
 
 
 async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
@@ -159,5 +159,5 @@ async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_op
         answer = await client_without_temporal.post("/account/keys", data=typed | {"secret": secret})
         assert answer.status_code == status, answer.text
     assert sqlite_database.passkeys.has_passkey(KEEPER["login"])
-    assert read_problem(await before.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await before.get("/me")) == (401, "not_signed_in")
     assert (await client_without_temporal.get(f"{API}/me")).status_code == 200

@@ -17,12 +17,12 @@ LAN = {
     "office": "unit_officer/ban-dan-toc",
     "begins_on": "2026-01-01",
 }
-HERE = "/people/nguyen.thi.lan"
+LAN_PATH = "/people/nguyen.thi.lan"
 PASSWORD = "con mèo ngủ trên mái nhà"
 WHY = {"reason": "Chuyển công tác"}
 
 
-async def joins(client: httpx.AsyncClient, url: str, password: str = PASSWORD) -> int:
+async def choose_password(client: httpx.AsyncClient, url: str, password: str = PASSWORD) -> int:
     """Open the link, choose this password, and return the response's status."""
     path = url[url.index("/join/") :]
     assert (await client.get(path)).status_code == 200
@@ -30,13 +30,13 @@ async def joins(client: httpx.AsyncClient, url: str, password: str = PASSWORD) -
     return (await client.post(path, data=typed)).status_code
 
 
-async def token(client: httpx.AsyncClient, password: str) -> httpx.Response:
+async def request_token(client: httpx.AsyncClient, password: str) -> httpx.Response:
     credentials = {"login": LAN["login"], "password": password, "name": "t", "days": 1}
     return await client.post(f"{API}/tokens", json=credentials)
 
 
-async def link(keeper: ApiClient) -> str:
-    return (await keeper.read(f"{HERE}/link"))["address"]
+async def read_invitation_link(keeper: ApiClient) -> str:
+    return (await keeper.read(f"{LAN_PATH}/link"))["address"]
 
 
 @pytest.mark.completes("/join/{code}")
@@ -45,15 +45,15 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
 ):
     await admin.do_twice("/people", LAN, 201)
     assert read_problem(await admin.act("/people", LAN)) == (409, "login_taken")
-    assert (await token(client_without_temporal, "")).status_code == 401
+    assert (await request_token(client_without_temporal, "")).status_code == 401
 
-    url = await link(admin)
-    assert await joins(client_without_temporal, url, "ngắn quá") == 422
-    assert await joins(client_without_temporal, url) == 303
+    url = await read_invitation_link(admin)
+    assert await choose_password(client_without_temporal, url, "ngắn quá") == 422
+    assert await choose_password(client_without_temporal, url) == 303
     path = url[url.index("/join/") :]
     again = {"act": "join", "password": PASSWORD * 2, "again": PASSWORD * 2}
     assert (await client_without_temporal.post(path, data=again)).status_code == 409, "a link works once"
-    assert read_problem(await admin.ask(f"{HERE}/link")) == (404, "unknown")
+    assert read_problem(await admin.get(f"{LAN_PATH}/link")) == (404, "unknown")
 
     client_without_temporal.cookies.clear()
     me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
@@ -64,35 +64,35 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
 
 async def test_a_renewed_password_ends_the_old_one_and_every_session(client_without_temporal, admin):
     await admin.act("/people", LAN)
-    await joins(client_without_temporal, await link(admin))
+    await choose_password(client_without_temporal, await read_invitation_link(admin))
     client_without_temporal.cookies.clear()
     me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
-    await admin.do(f"{HERE}/access", WHY)
-    assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
-    assert read_problem(await token(client_without_temporal, PASSWORD)) == (401, "sign_in_refused")
-    assert await joins(client_without_temporal, await link(admin), PASSWORD + " mới") == 303
+    await admin.do(f"{LAN_PATH}/access", WHY)
+    assert read_problem(await me.get("/me")) == (401, "not_signed_in")
+    assert read_problem(await request_token(client_without_temporal, PASSWORD)) == (401, "sign_in_refused")
+    assert await choose_password(client_without_temporal, await read_invitation_link(admin), PASSWORD + " mới") == 303
 
 
 async def test_offices_are_given_and_end_and_who_has_left_does_nothing(client_without_temporal, admin):
     await admin.act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
-    await admin.do(f"{HERE}/offices", clerk)
-    assert read_problem(await admin.act(f"{HERE}/offices", clerk)) == (409, "office_held")
+    await admin.do(f"{LAN_PATH}/offices", clerk)
+    assert read_problem(await admin.act(f"{LAN_PATH}/offices", clerk)) == (409, "office_held")
     unknown = {**clerk, "office": "records_clerk/ca-mau"}
-    assert read_problem(await admin.act(f"{HERE}/offices", unknown)) == (422, "office_unknown")
+    assert read_problem(await admin.act(f"{LAN_PATH}/offices", unknown)) == (422, "office_unknown")
     process = {**clerk, "office": "process/bac-kan"}
-    assert read_problem(await admin.act(f"{HERE}/offices", process)) == (422, "office_unknown")
+    assert read_problem(await admin.act(f"{LAN_PATH}/offices", process)) == (422, "office_unknown")
     ended = {"office": clerk["office"], **WHY}
-    await admin.do(f"{HERE}/relief", ended)
-    assert read_problem(await admin.act(f"{HERE}/relief", ended)) == (409, "office_not_held")
+    await admin.do(f"{LAN_PATH}/relief", ended)
+    assert read_problem(await admin.act(f"{LAN_PATH}/relief", ended)) == (409, "office_not_held")
 
-    await joins(client_without_temporal, await link(admin))
+    await choose_password(client_without_temporal, await read_invitation_link(admin))
     client_without_temporal.cookies.clear()
     me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
-    assert (await admin.act(f"{HERE}/dismissal", WHY)).json()["stage"] == "gone"
-    assert read_problem(await me.ask("/me")) == (401, "not_signed_in")
-    assert read_problem(await admin.act(f"{HERE}/offices", clerk)) == (409, "wrong_stage")
-    assert (await admin.act(f"{HERE}/return", WHY)).json()["stage"] == "at_work"
+    assert (await admin.act(f"{LAN_PATH}/dismissal", WHY)).json()["stage"] == "gone"
+    assert read_problem(await me.get("/me")) == (401, "not_signed_in")
+    assert read_problem(await admin.act(f"{LAN_PATH}/offices", clerk)) == (409, "wrong_stage")
+    assert (await admin.act(f"{LAN_PATH}/return", WHY)).json()["stage"] == "at_work"
     people = await admin.read_list("/people")
     (lan,) = (one for one in people if one["id"] == LAN["login"])
     assert not lan["has_password"]
@@ -106,10 +106,10 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin,
     heir = {"office": LAN["office"], "account_id": "van-thu"}
     leaves = {**WHY, "last_day": f"{last}", "successors": [heir]}
     foreign = {**leaves, "successors": [{**heir, "account_id": "nobody"}]}
-    assert read_problem(await admin.act(f"{HERE}/dismissal", foreign)) == (404, "unknown")
+    assert read_problem(await admin.act(f"{LAN_PATH}/dismissal", foreign)) == (404, "unknown")
     not_theirs = {**leaves, "successors": [{**heir, "office": "chairman/bac-kan"}]}
-    assert read_problem(await admin.act(f"{HERE}/dismissal", not_theirs)) == (409, "office_not_held")
-    await admin.do_twice(f"{HERE}/dismissal", leaves)
+    assert read_problem(await admin.act(f"{LAN_PATH}/dismissal", not_theirs)) == (409, "office_not_held")
+    await admin.do_twice(f"{LAN_PATH}/dismissal", leaves)
 
     def holds(account_id: str, at: datetime) -> bool:
         actor = sqlite_database.accounts.get_actor(account_id)
@@ -119,7 +119,7 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin,
     assert [holds(one, after) for one in (LAN["login"], "van-thu")] == [False, True]
     assert sqlite_database.people.get_person(LAN["login"]).closes_at == start_of_day(last + timedelta(1))
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
-    assert (await admin.act(f"{HERE}/return", WHY)).is_success
+    assert (await admin.act(f"{LAN_PATH}/return", WHY)).is_success
     assert sqlite_database.people.get_person(LAN["login"]).closes_at is None
 
 
@@ -151,10 +151,10 @@ async def test_only_an_administrator_manages_accounts(client_without_temporal, a
     """The central bodies may see who holds which office, but not the link."""
     await admin.act("/people", LAN)
     other = await sign_in_client(client_without_temporal, login)
-    assert (await other.ask("/people")).status_code == (200 if login in READERS else 404)
-    assert read_problem(await other.ask(f"{HERE}/link")) == (404, "unknown")
+    assert (await other.get("/people")).status_code == (200 if login in READERS else 404)
+    assert read_problem(await other.get(f"{LAN_PATH}/link")) == (404, "unknown")
     assert read_problem(await other.act("/people", LAN)) == (403, "not_authorised")
-    assert read_problem(await other.act(f"{HERE}/access", WHY)) == (404, "unknown")
+    assert read_problem(await other.act(f"{LAN_PATH}/access", WHY)) == (404, "unknown")
 
 
 async def test_one_changes_ones_own_password_with_the_present_one(client_without_temporal, unit):
@@ -164,8 +164,8 @@ async def test_one_changes_ones_own_password_with_the_present_one(client_without
     assert read_problem(await unit.act("/me/password", present)) == (422, "password_known")
     stolen = await sign_in_client(client_without_temporal, "ban-dan-toc")
     await unit.do("/me/password", {**present, "new_password": PASSWORD}, 204)
-    assert read_problem(await stolen.ask("/me")) == (401, "not_signed_in")
-    assert (await unit.ask("/me")).status_code == 200, "whoever changes it goes on"
+    assert read_problem(await stolen.get("/me")) == (401, "not_signed_in")
+    assert (await unit.get("/me")).status_code == 200, "whoever changes it goes on"
     await sign_in_client(client_without_temporal, "ban-dan-toc", PASSWORD)  # the new one opens
 
 
@@ -200,7 +200,7 @@ async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
     assert run(["access", "nobody", "--reason", "Mất điện thoại"], variables) == 2
     assert run(["access", "quan-tri", "--reason", "Mất điện thoại"], variables) == 0
     code_ = capsys.readouterr().out.strip().rpartition("/")[2]
-    await joins(client_without_temporal, f"/join/{code_}")
+    await choose_password(client_without_temporal, f"/join/{code_}")
 
 
 async def test_a_name_that_nobody_can_read_is_refused(standing_body, admin):

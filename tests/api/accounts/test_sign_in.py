@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from suyton.adapters.persistence.accounts.credentials import Credentials
-from tests.api.accounts.remote_clients import someone_at
+from tests.api.accounts.remote_clients import open_client_from
 from tests.api.callers import API, ApiClient, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.province import PASSWORD
 
@@ -69,7 +69,7 @@ async def test_a_token_admits_an_api_client_until_it_is_revoked(client_without_t
     url = f"{API}/tokens/{known[0]['id']}"
     given_back = await client_without_temporal.delete(url, headers=unit.headers)
     assert given_back.status_code == 204
-    assert read_problem(await unit.ask("/me")) == (401, "not_signed_in")
+    assert read_problem(await unit.get("/me")) == (401, "not_signed_in")
 
 
 async def test_nobody_revokes_another_persons_token(client_without_temporal):
@@ -79,7 +79,7 @@ async def test_nobody_revokes_another_persons_token(client_without_temporal):
     url = f"{API}/tokens/{token_id}"
     answer = await client_without_temporal.delete(url, headers=other.headers)
     assert read_problem(answer) == (404, "unknown")
-    assert (await unit.ask("/me")).status_code == 200
+    assert (await unit.get("/me")).status_code == 200
 
 
 WRONG = UNIT | {"password": "no"}
@@ -87,14 +87,14 @@ HEARD = 8
 """So many wrong passwords for one account are heard from one place."""
 
 
-async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
+async def send_wrong_passwords(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
     """Wrong passwords, all at once: how many were answered with which status."""
     tries = (browser.post(f"{API}/session", json=WRONG) for _ in range(times))
     return Counter([answer.status_code for answer in await asyncio.gather(*tries)])
 
 
 async def test_after_some_wrong_passwords_even_the_right_one_must_wait(client_without_temporal):
-    assert await guessed(client_without_temporal, HEARD) == {401: HEARD}
+    assert await send_wrong_passwords(client_without_temporal, HEARD) == {401: HEARD}
     answer = await client_without_temporal.post(f"{API}/session", json=UNIT)
     assert read_problem(answer) == (429, "too_many_attempts")
     assert 0 < int(answer.headers["retry-after"]) <= 60
@@ -105,7 +105,7 @@ async def test_after_some_wrong_passwords_even_the_right_one_must_wait(client_wi
 
 
 async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(client_without_temporal):
-    assert await guessed(client_without_temporal, 60) == {401: HEARD, 429: 60 - HEARD}
+    assert await send_wrong_passwords(client_without_temporal, 60) == {401: HEARD, 429: 60 - HEARD}
 
 
 async def test_right_passwords_are_not_counted(client_without_temporal):
@@ -123,8 +123,8 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(client
         assert over.wait(60)
 
     monkeypatch.setattr(Credentials, "authenticate_by_password", slowly)
-    many = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(60)]
-    tries = [asyncio.create_task(guessed(one)) for one in many]
+    many = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(60)]
+    tries = [asyncio.create_task(send_wrong_passwords(one)) for one in many]
     try:
         async with asyncio.timeout(30):
             while len(checked) < 2:  # noqa: ASYNC110 (a thread appends)
@@ -137,36 +137,36 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(client
 
 
 async def test_guessing_here_locks_nobody_out_elsewhere(client_without_temporal):
-    await guessed(client_without_temporal, HEARD)
-    elsewhere = someone_at("198.51.100.7", client_without_temporal)
+    await send_wrong_passwords(client_without_temporal, HEARD)
+    elsewhere = open_client_from("198.51.100.7", client_without_temporal)
     assert (await elsewhere.post("/sign-in", data=UNIT)).status_code == 303
 
 
 async def test_the_addresses_of_one_ipv6_subnet_guess_as_one(client_without_temporal):
-    neighbours = [someone_at(f"2001:db8::{one:x}", client_without_temporal) for one in range(HEARD + 1)]
-    statuses = [await guessed(one) for one in neighbours]
+    neighbours = [open_client_from(f"2001:db8::{one:x}", client_without_temporal) for one in range(HEARD + 1)]
+    statuses = [await send_wrong_passwords(one) for one in neighbours]
     assert statuses == [{401: 1}] * HEARD + [{429: 1}]
 
 
 @pytest.mark.slow
 async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(client_without_temporal):
-    own = someone_at("203.0.113.1", client_without_temporal)
+    own = open_client_from("203.0.113.1", client_without_temporal)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
-    many = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(12)]
-    statuses = sum([await guessed(one, HEARD) for one in many], Counter[int]())
+    many = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(12)]
+    statuses = sum([await send_wrong_passwords(one, HEARD) for one in many], Counter[int]())
     assert statuses == {401: 40, 429: 12 * HEARD - 40}
-    unknown_browser = someone_at("203.0.113.1", client_without_temporal)
+    unknown_browser = open_client_from("203.0.113.1", client_without_temporal)
     assert (await unknown_browser.post("/sign-in", data=UNIT)).status_code == 429
     own.cookies.delete("suyton_session")
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
-    assert await guessed(own, HEARD + 1) == {401: HEARD, 429: 1}, "a stolen browser guesses as slowly"
+    assert await send_wrong_passwords(own, HEARD + 1) == {401: HEARD, 429: 1}, "a stolen browser guesses as slowly"
 
 
 async def test_a_browser_is_known_for_its_own_account_alone(client_without_temporal):
     assert (await client_without_temporal.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
     for one in range(5):
-        far = someone_at(f"198.51.100.{one}", client_without_temporal)
+        far = open_client_from(f"198.51.100.{one}", client_without_temporal)
         for _ in range(HEARD):
             assert (await far.post(f"{API}/session", json=chairman)).status_code == 401
     assert (await client_without_temporal.post(f"{API}/session", json=chairman)).status_code == 429
@@ -188,7 +188,7 @@ async def test_another_site_cannot_use_up_a_browsers_guesses(client_without_temp
 
 async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(client_without_temporal, caplog):
     caplog.set_level("INFO")
-    await guessed(client_without_temporal)
+    await send_wrong_passwords(client_without_temporal)
     await client_without_temporal.post("/sign-in", data={"login": "my-password", "password": "no"})
     refused = [one for one in caplog.records if one.message == "sign_in.refused"]
     logged = [(vars(one)["account"], vars(one)["address"]) for one in refused]
@@ -200,7 +200,7 @@ async def test_a_token_that_only_reads_does_no_act(client_without_temporal):
     credentials = {"login": "van-thu", "password": PASSWORD, "name": "màn hình", "reads_only": True}
     answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
-    assert (await reader.ask("/me")).status_code == 200
+    assert (await reader.get("/me")).status_code == 200
     assert read_problem(await reader.act("/movements", {})) == (403, "token_reads_only")
     (token,) = await reader.read_list("/tokens")
     assert token["used_at"], "its owner sees when it was last used"

@@ -10,7 +10,7 @@ from tests.api.callers import ApiClient, Json, read_problem, sign_in_client
 from tests.pages.signing_in import open_as
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()
-AWAY = {
+ABSENCE = {
     "substitute": "so-y-te",
     "begins_on": TODAY.isoformat(),
     "ends_on": (TODAY + timedelta(days=2)).isoformat(),
@@ -33,7 +33,7 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
 ):
     other = await sign_in_client(client_without_temporal, "so-y-te")
     assert read_problem(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
-    await standing_body.do("/people/so-noi-vu/absences", AWAY)
+    await standing_body.do("/people/so-noi-vu/absences", ABSENCE)
 
     launched = await other.do("/movements", MOVEMENT, 201)
     (entry,) = await auditor.read_list("/history", chain=launched["chain"])
@@ -49,8 +49,8 @@ async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_
     client_without_temporal, auditor
 ):
     absent, other = [await sign_in_client(client_without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
-    await absent.do("/people/so-giao-duc/absences", AWAY)
-    await other.do("/people/so-y-te/absences", AWAY | {"substitute": "ban-dan-toc"})
+    await absent.do("/people/so-giao-duc/absences", ABSENCE)
+    await other.do("/people/so-y-te/absences", ABSENCE | {"substitute": "ban-dan-toc"})
     await absent.do("/people/so-giao-duc/absences/end", {})
     await other.do("/people/so-y-te/absences/end", {})
     entries = [one["entry"] for one in await auditor.read_list("/history", chain="account:so-y-te")]
@@ -59,14 +59,14 @@ async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_
 
 async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(client_without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
-        refused = await admin.act(f"/people/{alone}/absences", AWAY)
+        refused = await admin.act(f"/people/{alone}/absences", ABSENCE)
         assert read_problem(refused) == (409, "nothing_to_pass_on"), alone
-    await admin.do("/people/van-thu/absences", AWAY)
+    await admin.do("/people/van-thu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
     assert any(lent.items() <= one.items() for one in await offices(other))
 
-    handed_on = AWAY | {"substitute": "ban-dan-toc"}
+    handed_on = ABSENCE | {"substitute": "ban-dan-toc"}
     await other.do("/people/so-y-te/absences", handed_on)
     third = await offices(await sign_in_client(client_without_temporal, "ban-dan-toc"))
     assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
@@ -78,10 +78,10 @@ async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(client
 
 async def test_only_oneself_and_the_administrator_enter_an_absence(client_without_temporal, admin):
     other_user = await sign_in_client(client_without_temporal, "ban-dan-toc")
-    refused = await other_user.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
+    refused = await other_user.act("/people/van-thu/absences", ABSENCE | {"substitute": "ban-dan-toc"})
     assert read_problem(refused) == (404, "unknown"), "nobody learns who signs in by which name"
     for unfit in ("van-thu", "nobody"):
-        refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": unfit})
+        refused = await admin.act("/people/van-thu/absences", ABSENCE | {"substitute": unfit})
         assert read_problem(refused) == (422, "substitute_unfit")
 
 
@@ -96,20 +96,20 @@ def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
 
 
 async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
-    refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": "quan-tri"})
+    refused = await admin.act("/people/van-thu/absences", ABSENCE | {"substitute": "quan-tri"})
     assert read_problem(refused) == (403, "own_substitute")
     assert {one["role"] for one in await offices(admin)} == {"administrator"}
 
 
 async def test_nobody_names_the_administrator_as_their_substitute(standing_body):
-    refused = await standing_body.act("/people/so-noi-vu/absences", AWAY | {"substitute": "quan-tri"})
+    refused = await standing_body.act("/people/so-noi-vu/absences", ABSENCE | {"substitute": "quan-tri"})
     assert read_problem(refused) == (422, "substitute_unfit")
 
 
 async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
     client_without_temporal, admin, standing_body
 ):
-    await admin.do_twice("/people/so-noi-vu/absences", AWAY)
+    await admin.do_twice("/people/so-noi-vu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
     assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
     for name in ("Chuyển đổi số", "Cải cách hành chính"):
@@ -121,10 +121,10 @@ async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("act", "body"),
-    [("absences/end", {}), ("absences", AWAY | {"substitute": "van-thu"}), ("dismissal", {"reason": "Nghỉ hưu"})],
+    [("absences/end", {}), ("absences", ABSENCE | {"substitute": "van-thu"}), ("dismissal", {"reason": "Nghỉ hưu"})],
 )
 async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_temporal, admin, act, body):
-    await admin.do("/people/so-noi-vu/absences", AWAY)
+    await admin.do("/people/so-noi-vu/absences", ABSENCE)
     await admin.do_twice(f"/people/so-noi-vu/{act}", body)
     notices = await (await sign_in_client(client_without_temporal, "so-y-te")).read_list("/notices")
     assert [one["code"] for one in notices] == ["stand_in_duty_cut", "named_substitute"]
@@ -132,14 +132,14 @@ async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_te
 
 @pytest.mark.slow
 async def test_the_absent_person_is_told_that_the_substitute_leaves(client_without_temporal, admin, standing_body):
-    await admin.do("/people/so-noi-vu/absences", AWAY)
+    await admin.do("/people/so-noi-vu/absences", ABSENCE)
     assert "được cử làm thay" in (await open_as(client_without_temporal, "quan-tri", "/people/so-y-te/leaving")).words
     await admin.do("/people/so-y-te/dismissal", {"reason": "Nghỉ hưu"})
     assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"
 
 
 async def test_a_substitute_becomes_an_administrator_only_after_that_duty(admin):
-    await admin.do("/people/so-noi-vu/absences", AWAY)
+    await admin.do("/people/so-noi-vu/absences", ABSENCE)
     office = {"office": "administrator/bac-kan", "begins_on": TODAY.isoformat()}
     assert read_problem(await admin.act("/people/so-y-te/offices", office)) == (409, "stands_in")
     await admin.do("/people/so-noi-vu/absences/end", {})
@@ -147,12 +147,12 @@ async def test_a_substitute_becomes_an_administrator_only_after_that_duty(admin)
 
 
 async def test_only_overlapping_absences_replace_each_other(admin, sqlite_database):
-    await admin.do("/people/van-thu/absences", AWAY | days(0, 5))
-    await admin.do("/people/van-thu/absences", AWAY | days(40, 45))
+    await admin.do("/people/van-thu/absences", ABSENCE | days(0, 5))
+    await admin.do("/people/van-thu/absences", ABSENCE | days(40, 45))
     assert is_clerk(sqlite_database, "so-y-te", 0, 5, 6, 40) == [True, True, False, True]
 
-    await admin.do("/people/van-thu/absences", AWAY | days(3, 8) | {"substitute": "ban-dan-toc"})
-    await admin.do("/people/van-thu/absences", AWAY | days(42, 47))
+    await admin.do("/people/van-thu/absences", ABSENCE | days(3, 8) | {"substitute": "ban-dan-toc"})
+    await admin.do("/people/van-thu/absences", ABSENCE | days(42, 47))
     assert is_clerk(sqlite_database, "so-y-te", 2, 3, 40, 47) == [True, False, False, True]
 
     await admin.do("/people/van-thu/absences/end", {})
@@ -163,9 +163,9 @@ async def test_only_overlapping_absences_replace_each_other(admin, sqlite_databa
 
 
 async def test_a_substitute_who_is_absent_too_is_refused(admin):
-    await admin.do("/people/so-y-te/absences", AWAY | days(2, 4) | {"substitute": "ban-dan-toc"})
-    assert read_problem(await admin.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
-    await admin.do("/people/van-thu/absences", AWAY | days(0, 1))
+    await admin.do("/people/so-y-te/absences", ABSENCE | days(2, 4) | {"substitute": "ban-dan-toc"})
+    assert read_problem(await admin.act("/people/van-thu/absences", ABSENCE)) == (409, "substitute_away")
+    await admin.do("/people/van-thu/absences", ABSENCE | days(0, 1))
 
 
 async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(admin, sqlite_database):

@@ -3,7 +3,7 @@
 from tests.api.callers import make_unique_key
 
 
-async def enter(keeper, *files):
+async def upload_authorities(keeper, *files):
     for content in files:
         answer = await keeper.client.post(
             "/api/v1/certificates/authorities",

@@ -22,7 +22,7 @@ from tests.factories.databases import set_up_province
 from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 
 MONDAY = date(2026, 3, 2)
 
@@ -67,7 +67,7 @@ async def test_a_failed_backup_is_mailed_once_and_again_only_if_it_recurs(notice
 async def test_the_notice_leads_to_the_cause_which_the_public_does_not_see(app, notices, back_up):
     back_up("a-file")
     await notices()
-    async with visit(app) as visitor:
+    async with open_http_client(app) as visitor:
         assert "backup" not in (await visitor.get("/health/ready")).text
         await sign_in(visitor, "quan-tri")
         assert 'href="/condition" class="new"' in (await visitor.get("/notices")).text
@@ -98,7 +98,7 @@ async def test_a_nightly_check_that_breaks_off_or_finds_damage_is_noticed(notice
         with sqlite_database.engine.begin() as connection:
             connection.execute(text("UPDATE audit_chains SET length = length + :by"), {"by": by})
 
-    sqlite_database.cases.record_nomination(samples.proposed())
+    sqlite_database.cases.record_nomination(samples.build_proposal_step())
     with monkeypatch.context() as patch:
         patch.setattr(sqlite_database.case_queries, "find_broken_audit_links", Mock(side_effect=OSError("no disk")))
         with pytest.raises(OSError, match="no disk"):

@@ -10,9 +10,9 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
-from tests.adapters.documents.uploads.files import photo
+from tests.adapters.documents.uploads.files import build_photo
 from tests.api.callers import API, format_days_ahead, make_unique_key, read_problem, sign_in_client
-from tests.pages.page_reading import send
+from tests.pages.page_reading import submit_form
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -57,14 +57,14 @@ async def test_older_api_clients_end_an_assignment_without_a_reason(client_witho
     assert (await client_without_temporal.delete(url, headers=headers)).json() == ended.json()
 
 
-async def paper_of(clerk, days, content="phân công"):
+async def upload_assignment_paper(clerk, days, content="phân công"):
     """Return the Chairman's decision, dated so many days from today, with its uploaded scan."""
     scan = (await clerk.upload("quet.pdf", "assignment_scan", build_plain_pdf(content))).json()
     day = datetime.now(HANOI).date() + timedelta(days=days)
     return {"number": "15/QĐ-UBND", "decided_on": str(day), "scan": scan}
 
 
-async def find(reader, id_):
+async def find_assignment(reader, id_):
     return next(one for one in await reader.read_list("/assignments") if one["id"] == id_)
 
 
@@ -81,25 +81,25 @@ async def clerk(client_without_temporal):
 
 
 async def test_the_office_enters_what_the_chairman_has_signed_on_paper(client_without_temporal, clerk):
-    paper = await paper_of(clerk, -41)
+    paper = await upload_assignment_paper(clerk, -41)
     past = {"valid_from": format_days_ahead(-40), "valid_to": format_days_ahead(-10)}
     body = ASSIGNMENT_BODY | past | {"paper": paper}
     for login in ("pho-chu-tich", "quan-tri", "ban-dan-toc"):
         person = await sign_in_client(client_without_temporal, login)
-        own = body | {"paper": await paper_of(person, -41)}
+        own = body | {"paper": await upload_assignment_paper(person, -41)}
         assert read_problem(await person.act("/assignments", own)) == (403, "not_authorised"), login
     ahead = body | {"paper": paper | {"decided_on": format_days_ahead(3)[:10]}}
     assert read_problem(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
     await clerk.do("/assignments", body, 201)
     id_ = await clerk.open_case("/assignments", ASSIGNMENT_BODY | {"paper": paper})
-    entered = await find(clerk, id_)
+    entered = await find_assignment(clerk, id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
     standing = await sign_in_client(client_without_temporal, "so-noi-vu")
     await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
 
 
 async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_the_paper(clerk, sqlite_database):
-    paper = await paper_of(clerk, -5)
+    paper = await upload_assignment_paper(clerk, -5)
     # Even a clerk who is a vice-chairman too may not name herself.
     appointment = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
     sqlite_database.accounts.add_appointment("van-thu", appointment)
@@ -116,15 +116,15 @@ async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_th
 
 
 async def test_an_entry_starts_on_the_day_of_its_paper_by_default(client_without_temporal, clerk):
-    paper, signer = await paper_of(clerk, -30), {"signer_id": "pho-chu-tich"}
+    paper, signer = await upload_assignment_paper(clerk, -30), {"signer_id": "pho-chu-tich"}
     receipt = await clerk.do_twice("/assignments", signer | {"paper": paper}, 201)
-    entered = await find(clerk, receipt["chain"].removeprefix("assignment:"))
+    entered = await find_assignment(clerk, receipt["chain"].removeprefix("assignment:"))
     start = datetime.fromisoformat(f"{paper['decided_on']}T00:00+07:00")
     assert datetime.fromisoformat(entered["valid_from"]) == start
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     before = datetime.now(UTC)
     receipt = await chairman.do_twice("/assignments", signer, 201)
-    given = await find(chairman, receipt["chain"].removeprefix("assignment:"))
+    given = await find_assignment(chairman, receipt["chain"].removeprefix("assignment:"))
     assert datetime.fromisoformat(given["valid_from"]) >= before
 
 
@@ -134,7 +134,7 @@ async def test_the_offices_form_starts_on_the_day_of_the_paper_too(client_withou
     typed = {"signer": "bac-kan/pho-chu-tich", "number": "15/QĐ-UBND", "decided_on": str(day)}
     sent = {**form.untouched, **typed}
     assert (await client_without_temporal.post(form.action, data=sent)).status_code == 422
-    scan = [("paper:assignment_scan", ("a.jpg", photo(colour=one))) for one in ("white", "grey")]
+    scan = [("paper:assignment_scan", ("a.jpg", build_photo(colour=one))) for one in ("white", "grey")]
     assert (await client_without_temporal.post(form.action, data=sent, files=scan)).status_code == 303
     (entered,) = [one for one in sqlite_database.accounts.list_signing_assignments("bac-kan") if one.paper]
     assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
@@ -146,47 +146,49 @@ async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
     async def upload(name, content):
         return (await clerk.upload(name, "assignment_scan", content)).json()
 
-    paper = await paper_of(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
+    paper = await upload_assignment_paper(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
     assert read_problem(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
-    photos = [await upload(f"{one}.jpg", photo(colour=one)) for one in ("white", "grey")]
+    photos = [await upload(f"{one}.jpg", build_photo(colour=one)) for one in ("white", "grey")]
     body = ASSIGNMENT_BODY | {"paper": paper | {"scan": None, "photos": photos}}
     receipt = await clerk.do_twice("/assignments", body, 201)
-    scan = (await find(clerk, receipt["chain"].removeprefix("assignment:")))["paper"]["scan"]
+    scan = (await find_assignment(clerk, receipt["chain"].removeprefix("assignment:")))["paper"]["scan"]
     chairman = await sign_in_client(clerk.client, "chu-tich")
-    assert len(PdfDocument((await chairman.ask(f"/documents/{scan['sha256']}")).content)) == 2
+    assert len(PdfDocument((await chairman.get(f"/documents/{scan['sha256']}")).content)) == 2
 
 
 async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqlite_database):
-    signer, first = {"signer_id": "pho-chu-tich"}, await paper_of(clerk, -30)
+    signer, first = {"signer_id": "pho-chu-tich"}, await upload_assignment_paper(clerk, -30)
     id_ = await clerk.open_case("/assignments", signer | {"paper": first})
     revoke_earlier(sqlite_database, id_, days=10)
-    newer = await paper_of(clerk, -9, "quyết định mới")
+    newer = await upload_assignment_paper(clerk, -9, "quyết định mới")
     for paper in (
         first,
-        await paper_of(clerk, -20, "quyết định khác"),
-        await paper_of(clerk, -10, "cùng ngày"),
+        await upload_assignment_paper(clerk, -20, "quyết định khác"),
+        await upload_assignment_paper(clerk, -10, "cùng ngày"),
         newer | {"scan": first["scan"]},
     ):
         refused = await clerk.act("/assignments", signer | {"paper": paper})
         assert read_problem(refused) == (409, "assignment_revoked")
-    over_before = {"paper": await paper_of(clerk, -60, "đợt trước"), "valid_to": format_days_ahead(-40)}
+    over_before = {"paper": await upload_assignment_paper(clerk, -60, "đợt trước"), "valid_to": format_days_ahead(-40)}
     await clerk.do("/assignments", signer | over_before, 201)
     await clerk.do("/assignments", signer | {"paper": newer}, 201)
 
 
 async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
-    body = ASSIGNMENT_BODY | {"paper": await paper_of(clerk, -30)}
+    body = ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -30)}
     id_ = await clerk.open_case("/assignments", body)
     await clerk.do(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
     again = await clerk.open_case("/assignments", body)
-    ended, entered = await find(clerk, id_), await find(clerk, again)
+    ended, entered = await find_assignment(clerk, id_), await find_assignment(clerk, again)
     assert ended["valid_to"] == ended["valid_from"]
     assert entered["valid_from"] == ended["valid_from"]
     assert datetime.fromisoformat(entered["valid_to"]) == datetime.fromisoformat(body["valid_to"])
 
 
 async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(client_without_temporal, clerk):
-    given = await clerk.do_twice("/assignments", ASSIGNMENT_BODY | {"paper": await paper_of(clerk, -5)}, 201)
+    given = await clerk.do_twice(
+        "/assignments", ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -5)}, 201
+    )
     id_ = given["chain"].removeprefix("assignment:")
     await clerk.do_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
     both = ["assignment_ended", "assignment_entered"]
@@ -199,14 +201,18 @@ async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_
 
 
 async def test_the_chairman_voids_a_false_entry_whose_period_is_over(client_without_temporal, clerk):
-    body = {"signer_id": "pho-chu-tich", "valid_to": format_days_ahead(-1), "paper": await paper_of(clerk, -5)}
+    body = {
+        "signer_id": "pho-chu-tich",
+        "valid_to": format_days_ahead(-1),
+        "paper": await upload_assignment_paper(clerk, -5),
+    }
     id_ = await clerk.open_case("/assignments", body)
     page = await open_as(client_without_temporal, "chu-tich", "/assignments")
     (form,) = [one for one in page.forms if id_ in one.action]
-    voided = await send(client_without_temporal, form, {"reason": "Tôi không ký", "from_start": "yes"})
+    voided = await submit_form(client_without_temporal, form, {"reason": "Tôi không ký", "from_start": "yes"})
     assert voided.status_code == 303
     client_without_temporal.cookies.clear()
-    entered = await find(clerk, id_)
+    entered = await find_assignment(clerk, id_)
     assert entered["valid_to"] == entered["valid_from"]
     assert read_problem(await clerk.act("/assignments", body)) == (409, "assignment_revoked")
 

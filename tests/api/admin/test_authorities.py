@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.units.document_settings import OwnPapers
-from tests.api.admin.certificates import enter
+from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import make_unique_key, read_problem
 from tests.pages.signing_in import open_as
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack
@@ -21,12 +21,12 @@ FIRST, SECOND, THIRD = (VALID_FROM + timedelta(days=days) for days in (1, 2, 3))
 REVOKED = "certificate_revoked"
 
 
-async def upload(admin, content, key=""):
+async def upload_authority(admin, content, key=""):
     headers = admin.headers | {"Idempotency-Key": key or make_unique_key()}
     return await admin.client.post("/api/v1/certificates/authorities", files={"file": ("ca", content)}, headers=headers)
 
 
-async def link(admin, issued):
+async def link_certificate(admin, issued):
     """Link a certificate, and return the refusal's code, the cause of its problem, or "good"."""
     answer = await admin.act("/certificates", {"holder": "chu-tich", "certificate": issued.pem.decode()})
     if not answer.is_success:
@@ -45,7 +45,7 @@ def places(sqlite_database):
 @pytest.fixture
 async def authority(admin):
     root = Authority.root("Gốc")
-    await enter(admin, root.own.der)
+    await upload_authorities(admin, root.own.der)
     return root
 
 
@@ -55,8 +55,14 @@ async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, 
     old, new = authority.below("CA"), root.below("CA")
     good, revoked = old.issue("A"), old.issue("B")
     old.revoke(revoked, VALID_FROM)
-    await enter(admin, root.own.der, old.own.der, new.own.der, old.crl(FIRST), new.crl(THIRD), old.crl(SECOND))
-    assert (await link(admin, good), await link(admin, revoked), len(places("crls/"))) == ("good", REVOKED, 2)
+    await upload_authorities(
+        admin, root.own.der, old.own.der, new.own.der, old.crl(FIRST), new.crl(THIRD), old.crl(SECOND)
+    )
+    assert (await link_certificate(admin, good), await link_certificate(admin, revoked), len(places("crls/"))) == (
+        "good",
+        REVOKED,
+        2,
+    )
     listed = [one["revocations_from"] for one in await admin.read_list("/certificates/authorities")]
     assert sorted(map(datetime.fromisoformat, filter(None, listed))) == [SECOND, THIRD]
 
@@ -64,30 +70,32 @@ async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, 
 async def test_a_list_replaces_only_an_older_one_of_its_scope_and_kind(admin, authority, places):
     of_authorities = x509.IssuingDistributionPoint(None, None, False, True, None, False, False)
     for at in FIRST, THIRD:
-        await enter(admin, authority.crl(at), authority.delta_crl(at), authority.crl(at, VALID_TO, of_authorities))
+        await upload_authorities(
+            admin, authority.crl(at), authority.delta_crl(at), authority.crl(at, VALID_TO, of_authorities)
+        )
         assert len(places("crls/")) == 3
-    assert await link(admin, authority.issue("A")) == "good"
+    assert await link_certificate(admin, authority.issue("A")) == "good"
     for older in authority.crl(SECOND), authority.delta_crl(SECOND):
-        assert read_problem(await upload(admin, older)) == (409, "revocations_older")
+        assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
 async def test_of_two_lists_of_one_second_the_higher_number_is_newer(admin, authority):
     older = authority.crl()
     authority.revoke(authority.issue("A"), VALID_FROM)
-    await enter(admin, authority.crl())
-    assert read_problem(await upload(admin, older)) == (409, "revocations_older")
+    await upload_authorities(admin, authority.crl())
+    assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
 async def test_a_list_that_no_entered_authority_signed_replaces_and_revokes_nothing(admin, authority):
     issued, namesake = authority.issue("A"), Authority.root("Gốc")
     namesake.revoke(issued, VALID_FROM)
-    await enter(admin, authority.crl(FIRST), namesake.crl(THIRD), authority.crl(SECOND))
-    assert await link(admin, issued) == "good"
+    await upload_authorities(admin, authority.crl(FIRST), namesake.crl(THIRD), authority.crl(SECOND))
+    assert await link_certificate(admin, issued) == "good"
 
 
 async def test_a_list_entered_before_its_authority_is_replaced_afterwards(admin, places):
     authority = Authority.root("Gốc")
-    await enter(admin, authority.crl(FIRST), authority.own.der, authority.crl(SECOND))
+    await upload_authorities(admin, authority.crl(FIRST), authority.own.der, authority.crl(SECOND))
     assert len(places("crls/")) == 1
 
 
@@ -95,11 +103,11 @@ async def test_a_list_entered_before_its_authority_is_replaced_afterwards(admin,
 async def test_a_revocation_outlasts_its_uploaded_list(admin, authority, places, leaves_by):
     issued, without_entry = authority.issue("A"), authority.crl(SECOND)
     authority.revoke(issued, VALID_FROM)
-    await enter(admin, authority.crl(FIRST))
+    await upload_authorities(admin, authority.crl(FIRST))
     if leaves_by == "removal":
         await admin.do("/provinces/bac-kan/files/end", {"place": places("crls/")[0], "reason": "Nhầm tệp"})
-    await enter(admin, without_entry)
-    assert (await link(admin, issued), len(places("crls/"))) == (REVOKED, 1)
+    await upload_authorities(admin, without_entry)
+    assert (await link_certificate(admin, issued), len(places("crls/"))) == (REVOKED, 1)
 
 
 async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it(admin, sqlite_database, places):
@@ -112,18 +120,22 @@ async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it
     with Session(sqlite_database.engine) as session, session.begin():
         session.merge(OwnPapersRow(province_id="bac-kan", settings=OwnPapers(files={place: file})))
 
-    await enter(admin, old.own.der, new.own.der, new.crl(datetime.now(UTC)))
-    assert (await link(admin, good), place in places("crls/")) == ("good", True)
-    assert read_problem(await upload(admin, old.crl(FIRST))) == (409, "revocations_older")
-    await enter(admin, successor)
-    assert (await link(admin, revoked), place in places("crls/"), len(places("crls/"))) == (REVOKED, False, 2)
+    await upload_authorities(admin, old.own.der, new.own.der, new.crl(datetime.now(UTC)))
+    assert (await link_certificate(admin, good), place in places("crls/")) == ("good", True)
+    assert read_problem(await upload_authority(admin, old.crl(FIRST))) == (409, "revocations_older")
+    await upload_authorities(admin, successor)
+    assert (await link_certificate(admin, revoked), place in places("crls/"), len(places("crls/"))) == (
+        REVOKED,
+        False,
+        2,
+    )
 
 
 async def test_an_authority_that_came_only_in_a_linked_file_has_its_lists_replaced_too(admin, authority, places):
     below = authority.below("CA")
     chain = pack("PEM bundle", below.issue("A"), below.own)
     await admin.do("/certificates", {"holder": "chu-tich", "certificate": chain.decode()}, 201)
-    await enter(admin, below.crl(FIRST), below.crl(SECOND))
+    await upload_authorities(admin, below.crl(FIRST), below.crl(SECOND))
     assert len(places("crls/")) == 1
 
 
@@ -133,7 +145,7 @@ async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form
     below = root.below("CA")
     issued = below.issue("A")
     bundle = pack(form, below.own, root.own, issued)
-    first, again = [await upload(admin, bundle, "same-key") for _ in range(2)]
+    first, again = [await upload_authority(admin, bundle, "same-key") for _ in range(2)]
     assert (first.status_code, again.json()["hash"]) == (201, first.json()["hash"])
     assert sorted(places("")) == [
         f"intermediates/{below.own.fingerprint[:16]}.cer",
@@ -141,21 +153,24 @@ async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form
     ]
     listed = await admin.read_list("/certificates/authorities")
     assert {one["name"]: one["certified_by"] for one in listed} == {"Gốc": "", "CA": ""}
-    await enter(admin, below.crl())
-    assert await link(admin, issued) == "good"
+    await upload_authorities(admin, below.crl())
+    assert await link_certificate(admin, issued) == "good"
 
 
 async def test_a_bundle_without_an_authority_or_with_a_damaged_part_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
     for content in pack("DER p7b", root.issue("A")), pack("DER p7b", root.own)[:-9], root.own.pem + root.own.key_pem():
-        assert read_problem(await upload(admin, content)) == (422, "authority_unreadable")
+        assert read_problem(await upload_authority(admin, content)) == (422, "authority_unreadable")
     assert places("") == []
 
 
 async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority, places):
     old, new = (Authority(authority.issue("CA", kind, is_ca=True)) for kind in ("rsa", "p256"))
-    await enter(admin, old.own.der, new.own.der, old.crl(FIRST), new.crl(SECOND))
-    assert (await link(admin, old.issue("A")), await link(admin, new.issue("B"))) == ("good", "good")
+    await upload_authorities(admin, old.own.der, new.own.der, old.crl(FIRST), new.crl(SECOND))
+    assert (await link_certificate(admin, old.issue("A")), await link_certificate(admin, new.issue("B"))) == (
+        "good",
+        "good",
+    )
     assert len(places("crls/")) == 2
 
 
@@ -163,12 +178,12 @@ async def test_the_list_of_another_key_neither_clears_nor_revokes_a_certificate(
     old, new = authority.below("CA"), authority.below("CA")
     same_serial = old.issue("A")
     new.revoke(same_serial, VALID_FROM)
-    await enter(admin, old.own.der, new.own.der, new.crl(FIRST))
-    assert await link(admin, old.issue("B")) == "list_invalid"
-    await enter(admin, old.crl(FIRST, SECOND))
-    assert await link(admin, old.issue("C")) == "list_expired"
-    await enter(admin, old.crl(THIRD))
-    assert await link(admin, same_serial) == "good"
+    await upload_authorities(admin, old.own.der, new.own.der, new.crl(FIRST))
+    assert await link_certificate(admin, old.issue("B")) == "list_invalid"
+    await upload_authorities(admin, old.crl(FIRST, SECOND))
+    assert await link_certificate(admin, old.issue("C")) == "list_expired"
+    await upload_authorities(admin, old.crl(THIRD))
+    assert await link_certificate(admin, same_serial) == "good"
 
 
 @pytest.mark.parametrize("arrives", ["with its successor", "after its successor"])
@@ -177,16 +192,16 @@ async def test_a_list_that_never_comes_into_use_still_revokes(admin, arrives):
     issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.crl(SECOND))
     root.revoke(issued, VALID_FROM)
     if arrives == "with its successor":
-        await enter(admin, bundle + pem.armor("X509 CRL", root.crl(FIRST)))
+        await upload_authorities(admin, bundle + pem.armor("X509 CRL", root.crl(FIRST)))
     else:
-        await enter(admin, bundle)
-        assert read_problem(await upload(admin, root.crl(FIRST))) == (409, "revocations_older")
-    assert await link(admin, issued) == REVOKED
+        await upload_authorities(admin, bundle)
+        assert read_problem(await upload_authority(admin, root.crl(FIRST))) == (409, "revocations_older")
+    assert await link_certificate(admin, issued) == REVOKED
 
 
 async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
-    assert read_problem(await upload(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (
+    assert read_problem(await upload_authority(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (
         422,
         "authority_unreadable",
     )
@@ -195,12 +210,12 @@ async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
 
 async def test_a_file_may_begin_with_a_byte_order_mark(admin):
     root = Authority.root("Gốc")
-    await enter(admin, BOM_UTF8 + root.own.pem, root.crl())
-    assert await link(admin, root.issue("A")) == "good"
+    await upload_authorities(admin, BOM_UTF8 + root.own.pem, root.crl())
+    assert await link_certificate(admin, root.issue("A")) == "good"
 
 
 async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
-    answer = await upload(admin, authority.crl(datetime.now(UTC) + timedelta(hours=2)))
+    answer = await upload_authority(admin, authority.crl(datetime.now(UTC) + timedelta(hours=2)))
     assert (read_problem(answer), places("crls/")) == ((422, "authority_unreadable"), [])
     assert "tương lai" in answer.json()["detail"]
 
@@ -211,8 +226,12 @@ async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause
     below = revoked.below("C")
     expired = Authority(authority.issue("D", valid_to=FIRST, is_ca=True))
     authority.revoke(revoked.own, VALID_FROM)
-    await enter(admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.crl())))
-    await enter(admin, halved.own.der, halved.crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta"))))
+    await upload_authorities(
+        admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.crl()))
+    )
+    await upload_authorities(
+        admin, halved.own.der, halved.crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta")))
+    )
     problems = {one["name"]: one["problem"] for one in await admin.read_list("/certificates/authorities")}
     assert problems == {"Gốc": "", "A": "revoked", "B": "delta_missing", "C": "revoked", "D": "expired"}
     page = await open_as(admin.client, "quan-tri", "/provinces/bac-kan/authorities")

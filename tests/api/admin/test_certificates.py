@@ -9,7 +9,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from api.services.background.revocations import RevocationRefresher
 from suyton.demo import province
 from suyton.domain.decision.certificates import BoundCertificate
-from tests.api.admin.certificates import enter
+from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import read_problem, sign_in_client
 from tests.fixtures.province import actor
 from tests.support.papers.online_authority import online_authority
@@ -77,13 +77,13 @@ async def test_binding_names_what_is_missing_until_the_certificate_can_sign(admi
     assert "“Co quan chung thuc so thu nghiem” issued it" in problem["detail"]
     steps = {authority.own.der: "chain_incomplete", root.own.der: "list_missing"}
     for file, cause in (steps | {authority.crl(): None}).items():
-        await enter(admin, file)
+        await upload_authorities(admin, file)
         assert await find_problem(admin, issued) == cause
 
     other = authority.issue("Người đã nghỉ")
     for one in (issued, other):
         authority.revoke(one, VALID_FROM)
-    await enter(admin, authority.crl())
+    await upload_authorities(admin, authority.crl())
     refused = await admin.act("/certificates", body | {"certificate": _pem(other)})
     assert read_problem(refused) == (409, "certificate_revoked")
     again = await admin.do("/certificates", body, 201, key="first")
@@ -121,10 +121,10 @@ def refresher(client_without_temporal):
 async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, standing_body, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
     assert read_problem(await standing_body.act(switch, {"is_fetching": True})) == (403, "not_authorised")
-    assert (await standing_body.ask(status)).status_code == 404
+    assert (await standing_body.get(status)).status_code == 404
     with online_authority() as online:
         issued = online.issue("Người ký mới")
-        await enter(admin, online.authority.own.der)
+        await upload_authorities(admin, online.authority.own.der)
         await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(issued)}, 201)
         await refresher.run_once()
         assert await admin.read(status) == {"is_fetching": False, "sources": []}
@@ -154,6 +154,6 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
 async def test_the_background_task_remembers_revocations_while_nothing_is_fetched(admin, refresher, sqlite_database):
     authority = Authority.root("CA thử nghiệm")
     authority.revoke(authority.issue("Người đã nghỉ"), VALID_FROM)
-    await enter(admin, authority.own.der, authority.crl())
+    await upload_authorities(admin, authority.own.der, authority.crl())
     await refresher.run_once()
     assert sqlite_database.revocations.count_seen_revocations() == 1

@@ -30,7 +30,7 @@ from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import actor
 from tests.fixtures.service import NO_SERVER, application, build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.not_run import needs_postgresql
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.waiting import wait_until
@@ -41,14 +41,14 @@ NOW = datetime.now(UTC)
 SIGNER = "Chứng thư của văn phòng"
 
 
-async def readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
+async def fetch_readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
     """Return the readiness response of a new API process."""
     app = application(settings, database, await connect(address, lazy=True))
-    async with visit(app) as caller:
+    async with open_http_client(app) as caller:
         return await caller.get("/health/ready", headers={"Accept-Language": "en"})
 
 
-def troubles(answer: httpx.Response) -> dict[str, str]:
+def read_troubles(answer: httpx.Response) -> dict[str, str]:
     return {one["code"]: one["said"] for one in answer.json()["troubles"]}
 
 
@@ -62,7 +62,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
         async with run_service(server.client, tmp_path) as service:
             await wait_until(lambda: check_local_workers(settings))  # once it has asked for its first task
             assert [*(await check_local_workers(settings)).values()] == [None]
-            answer = await readiness(settings, service.database, address)
+            answer = await fetch_readiness(settings, service.database, address)
             assert answer.json() == {
                 "status": "ok",
                 "register": "ok",
@@ -73,7 +73,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         with Database.connect(settings.database_url) as database:
-            found = troubles(await readiness(settings, database, address))
+            found = read_troubles(await fetch_readiness(settings, database, address))
     assert list(found) == ["worker_away"]
     assert "everything else waits" in found["worker_away"]
 
@@ -82,7 +82,7 @@ async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_p
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"127.0.0.1:{silent.getsockname()[1]}"
         began = time.monotonic()
-        answer = await readiness(build_test_settings(tmp_path), sqlite_database, address)
+        answer = await fetch_readiness(build_test_settings(tmp_path), sqlite_database, address)
     assert (answer.status_code, answer.json()["engine"]) == (200, "away")
     assert time.monotonic() - began < 20
 
@@ -92,7 +92,7 @@ async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tm
         return [WorkerStatus("7@new", NOW, gets_tasks=False)]
 
     monkeypatch.setattr(service_health, "list_worker_statuses", upgraded_too_early)
-    found = troubles(await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
+    found = read_troubles(await fetch_readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
     assert "set-current-version" in found["version_not_current"]
 
 
@@ -114,8 +114,8 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=12 * 2**20))
     settings = replace(build_test_settings(tmp_path), trust_dir=trust)
 
-    answer = await readiness(settings, sqlite_database, NO_SERVER)
-    found = troubles(answer)
+    answer = await fetch_readiness(settings, sqlite_database, NO_SERVER)
+    found = read_troubles(answer)
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
     assert (answer.json()["register"], answer.json()["engine"]) == ("ok", "away")
     expected = {"engine_away", "disk_full", "revocations_ended", "certificates_end", "book_broken"}
@@ -126,15 +126,15 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
 
     # A newer list beside the old one is enough.
     (trust / "crls" / "new.crl").write_bytes(authority.crl())
-    again = await readiness(settings, sqlite_database, NO_SERVER)
-    assert set(troubles(again)) == expected - {"revocations_ended"}
+    again = await fetch_readiness(settings, sqlite_database, NO_SERVER)
+    assert set(read_troubles(again)) == expected - {"revocations_ended"}
 
 
 async def test_a_process_without_its_database_serves_nobody(tmp_path):
     with Database.connect(f"sqlite:///{tmp_path}/blank.sqlite") as blank:
-        answer = await readiness(build_test_settings(tmp_path), blank, NO_SERVER)
+        answer = await fetch_readiness(build_test_settings(tmp_path), blank, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (503, "away")
-    assert "suyton migrate" in troubles(answer)["register_away"]
+    assert "suyton migrate" in read_troubles(answer)["register_away"]
 
 
 async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sqlite_database, tmp_path):
@@ -166,7 +166,7 @@ async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_pat
 async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_database, tmp_path):
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE schema_revision SET version_num = '9999'"))
-    answer = await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER)
+    answer = await fetch_readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (200, "ok")
 
 
@@ -186,11 +186,11 @@ async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sq
 
 
 async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_path):
-    sqlite_database.cases.record_nomination(samples.proposed())
+    sqlite_database.cases.record_nomination(samples.build_proposal_step())
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
     sqlite_database.verifications.verify("tonight")
-    found = troubles(await readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
+    found = read_troubles(await fetch_readiness(build_test_settings(tmp_path), sqlite_database, NO_SERVER))
     assert "book_broken" not in found
     assert "Run `suyton migrate`" in found["columns_stale"]
 
@@ -200,7 +200,7 @@ async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(client_w
     rejected = AsyncMock(side_effect=RPCError("Request unauthorized.", status, b""))
     monkeypatch.setattr("temporalio.service._BridgeServiceClient._rpc_call", rejected)
     answer = await client_without_temporal.get("/health/ready", headers={"Accept-Language": "en"})
-    assert "SUYTON_TEMPORAL_API_KEY" in troubles(answer)["engine_away"]
+    assert "SUYTON_TEMPORAL_API_KEY" in read_troubles(answer)["engine_away"]
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
     assert read_problem(await leader.act("/rounds", opening)) == (503, "engine_away")
@@ -211,15 +211,17 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
     monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=[]))
     with new_postgres_database(postgres_server) as url, Database.connect(url) as database:
         database.migrate()
-        assert "register_read_only" not in troubles(await readiness(build_test_settings(tmp_path), database, NO_SERVER))
+        assert "register_read_only" not in read_troubles(
+            await fetch_readiness(build_test_settings(tmp_path), database, NO_SERVER)
+        )
         standby = make_url(url).update_query_dict({"options": "-c default_transaction_read_only=on"})
         with Database.connect(standby.render_as_string(hide_password=False)) as read_only:
             with read_only.read_snapshot():
                 read_only.case_queries.list_provinces()  # which must not leave its connection asking for READ WRITE
-            answer = await readiness(build_test_settings(tmp_path), read_only, NO_SERVER)
+            answer = await fetch_readiness(build_test_settings(tmp_path), read_only, NO_SERVER)
             read_only.credentials.record_last_use("a session", NOW)  # as on every page that is read
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
-    assert "Promote it" in troubles(answer)["register_read_only"]
+    assert "Promote it" in read_troubles(answer)["register_read_only"]
 
 
 def test_authorities_in_a_store_that_does_not_answer_are_a_trouble(sqlite_database, tmp_path):

@@ -28,7 +28,7 @@ ARCHIVE = "/provinces/bac-kan/archive"
 
 def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
-    step, rules = samples.proposed(unit_id, 2025), load_rule_packs().select_rulebook_for_year(2025)
+    step, rules = samples.build_proposal_step(unit_id, 2025), load_rule_packs().select_rulebook_for_year(2025)
     state = replace(
         step.state,
         award_id=STATE_AWARD,
@@ -47,7 +47,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     client_without_temporal, unit, admin, sqlite_database, tmp_path
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2025), ENDED)
-    ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
+    ready = samples.store_nomination(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
     clerk = await sign_in_client(client_without_temporal, "van-thu")
@@ -57,8 +57,8 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert "achievement_report" in awaited[1]["lacks"]
     for unauthorized in (unit, admin):  # an administrator keeps accounts, and reads no dossier
         for path in (ARCHIVE, f"{ARCHIVE}/package"):
-            assert read_problem(await unauthorized.ask(path, year=2025)) == (404, "unknown")
-    taken = await clerk.ask(f"{ARCHIVE}/package", year=2025)
+            assert read_problem(await unauthorized.get(path, year=2025)) == (404, "unknown")
+    taken = await clerk.get(f"{ARCHIVE}/package", year=2025)
     ZipFile(BytesIO(taken.content)).extractall(tmp_path)
     folder = tmp_path / "nop-luu-bac-kan-2025"
     assert bagit.Bag(str(folder)).validate()

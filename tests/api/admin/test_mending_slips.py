@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem
-from tests.pages.page_reading import send_through_review
+from tests.pages.page_reading import submit_through_review
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -54,7 +54,7 @@ async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(stan
     assert "Sẽ sáp nhập vào Sở Tư pháp" in page.words
     assert "Đã kết thúc" not in page.words
     assert {"respell_unit", "set_unit_parent"} <= page.acts - {"merge_unit"}
-    review = await send_through_review(client_without_temporal, page.form("take_back_unit_change"), WHY)
+    review = await submit_through_review(client_without_temporal, page.form("take_back_unit_change"), WHY)
     assert "Sở Tư pháp" in review.words
     assert "take_back_unit_change" not in (await open_as(client_without_temporal, "so-noi-vu", UNIT)).acts
     await standing_body.do(f"{UNIT}/merger", later)
@@ -107,7 +107,7 @@ async def test_a_final_act_says_so_on_its_review_page(standing_body, client_with
     page = await open_as(client_without_temporal, login, url)
     html = (await client_without_temporal.get(url)).text
     assert 'name="review" value="first"' in html.partition(f'id="{act}"')[2].partition("</form>")[0]
-    review = await send_through_review(client_without_temporal, page.form(act), typed)
+    review = await submit_through_review(client_without_temporal, page.form(act), typed)
     assert FINAL in review.words
     assert next(iter(typed.values())) in review.words
 

@@ -9,7 +9,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import do_with_retries, read_problem, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import SECRET
@@ -87,7 +87,7 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.dossier()}
         ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
         first, second = (f"/nominations/{one}" for one in ids)
-        assert "đang có đề nghị khác" in (await office.ask(f"{second}/eligibility")).text
+        assert "đang có đề nghị khác" in (await office.get(f"{second}/eligibility")).text
         passing = {"remark": "Đủ hồ sơ"}
         await do_with_retries(office, f"{first}/appraisal", passing)
         assert "never_held.passed" in (await do_with_retries(office, f"{second}/appraisal", passing, 409)).text
@@ -101,12 +101,12 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         await do_with_retries(signer, f"{draft}/preparation", {})
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
-        table = " ".join(text_of((await office.ask(f"{draft}/drawn/money_table")).content).split())
+        table = " ".join(read_pdf_text((await office.get(f"{draft}/drawn/money_table")).content).split())
         assert NAME in table
         assert "20.000.000" in table
         assert "Mức lương cơ sở:" not in table
 
-        assert "#v(9)" in text_of((await office.ask(f"{draft}/drawn/certificate")).content).lower()
+        assert "#v(9)" in read_pdf_text((await office.get(f"{draft}/drawn/certificate")).content).lower()
         issued = await office.read(draft)
         record = "/subjects/" + (await office.read(first))["subject_id"]
         await sign_in(browser, "so-noi-vu")

@@ -86,7 +86,7 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_ = there.round("vhxh", 2023, "truong-khoi")
-    case = there.proposed(round_, "ban-dan-toc", FLAG)
+    case = there.record_proposal(round_, "ban-dan-toc", FLAG)
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
     parent = await sign_in_client(client_without_temporal, "so-y-te")
@@ -112,7 +112,7 @@ async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(client
     office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(client_without_temporal, "quan-tri")
     await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
     office.now = datetime.now(UTC)
-    office.done(office.propose("an", unit_id="ban-dan-toc"), Withdraw(office.actor("so-y-te"), "Rút"))
+    office.record_request(office.propose("an", unit_id="ban-dan-toc"), Withdraw(office.actor("so-y-te"), "Rút"))
     await admin.do("/units/ban-dan-toc/parent", {"parent_id": ""})
     await admin.do("/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": ""})
     assert office.list_violations(Invariant.VISIBILITY) == []

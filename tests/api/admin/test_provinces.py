@@ -12,7 +12,7 @@ from suyton.demo.province import find_demo_province_id
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -39,7 +39,7 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
     assert link == sqlite_database.credentials.get_or_create_first_admin_link(now), "every process tells the same"
     sqlite_database.credentials.set_password_by_link(link.code, "con mèo ngủ trên mái nhà", now)
     app = await build_app(sqlite_database, tmp_path)
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         first = await sign_in_client(client, "quan-tri", "con mèo ngủ trên mái nhà")
         await first.do_twice("/provinces", NEW, 201)
         assert read_problem(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
@@ -136,7 +136,7 @@ async def test_a_province_founded_under_the_name_of_a_demonstration_is_none(sqli
     now = datetime.now(UTC)
     link = sqlite_database.credentials.get_or_create_first_admin_link(now)
     sqlite_database.credentials.set_password_by_link(link.code, "con mèo ngủ trên mái nhà", now)
-    async with visit(await build_app(sqlite_database, tmp_path)) as client:
+    async with open_http_client(await build_app(sqlite_database, tmp_path)) as client:
         first = await sign_in_client(client, "quan-tri", "con mèo ngủ trên mái nhà")
         assert await first.open_case("/provinces", NEW | {"name": "Bắc Kạn"}) == "bac-kan"
     assert find_demo_province_id(sqlite_database) == ""

@@ -5,7 +5,7 @@ import httpx
 from tests.api.callers import make_unique_key, sign_in_client
 
 
-async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
+async def submit_drafts(caller: httpx.AsyncClient, *signers: str) -> list[str]:
     """Submit one draft to each of these signers.
 
     Each corrects a different award of the story, because a correction outdates a signed one for the same name.

@@ -70,7 +70,7 @@ async def signer(sqlite_database: Database, signing_acts: FakeSigningActs) -> As
     await signer.shut_down()
 
 
-async def begun(signer: BatchSigner, act: BatchAct = BatchAct.SIGN, key: str = "k") -> SigningBatch:
+async def start_batch(signer: BatchSigner, act: BatchAct = BatchAct.SIGN, key: str = "k") -> SigningBatch:
     return await signer.start_batch(Actor("chu-tich", ""), key, act, LIST, SecretStr(PIN))
 
 
@@ -81,7 +81,7 @@ async def wait_for_batch(
     return await wait_until(lambda: database.signing_batches.get_batch(batch.id), condition)
 
 
-async def ended(database: Database, batch: SigningBatch) -> SigningBatch:
+async def wait_for_batch_end(database: Database, batch: SigningBatch) -> SigningBatch:
     """The batch once its process does no more of it."""
     return await wait_for_batch(database, batch, lambda now: now.ended_at is not None)
 
@@ -91,13 +91,13 @@ def standings(batch: SigningBatch) -> list[ItemStanding]:
 
 
 async def test_all_are_done_in_order_each_under_a_key_of_its_own(signer, signing_acts, sqlite_database):
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.FINISHED
     assert signing_acts.calls == [("chu-tich", f"{batch.id}:{decision_id}", decision_id, PIN) for decision_id in LIST]
 
 
 async def test_issuing_says_whether_to_publish(signer, signing_acts, sqlite_database):
-    await ended(sqlite_database, await begun(signer, BatchAct.ISSUE))
+    await wait_for_batch_end(sqlite_database, await start_batch(signer, BatchAct.ISSUE))
     assert signing_acts.calls[0][1].endswith(":d-1:False")
 
 
@@ -107,7 +107,7 @@ async def test_one_that_is_refused_says_why_and_the_others_are_done(signer, sign
             raise WrongStage(act="sign", stage="lapsed")
 
     signing_acts.doing = second_refused
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert standings(batch) == [ItemStanding.DONE, ItemStanding.FAILED, ItemStanding.DONE]
     assert batch.items[1].error == "wrong_stage"
     assert batch.items[1].facts == {"act": "sign", "stage": "lapsed"}
@@ -118,7 +118,7 @@ async def test_a_wrong_secret_is_tried_once(signer, signing_acts, sqlite_databas
         raise WrongSecret(holder="chu-tich")
 
     signing_acts.doing = wrong
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert signing_acts.tried == ["d-1"]
     assert batch.pending_decision_ids == ("d-2", "d-3")
     assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.STOPPED
@@ -132,13 +132,13 @@ async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signe
         await stop_requested.wait()
 
     signing_acts.doing = slow
-    batch = await begun(signer)
+    batch = await start_batch(signer)
     await in_hand.wait()
     sqlite_database.signing_batches.request_stop(batch.id)
     stopping = sqlite_database.signing_batches.get_batch(batch.id)
     assert stopping.get_status_at(datetime.now(UTC)) is SigningBatchStatus.STOPPING
     stop_requested.set()
-    batch = await ended(sqlite_database, batch)
+    batch = await wait_for_batch_end(sqlite_database, batch)
     assert (batch.done_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))
 
 
@@ -150,13 +150,13 @@ async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(signer, s
         await go_on.wait()
 
     signing_acts.doing = slow
-    batch = await begun(signer)
+    batch = await start_batch(signer)
     await in_hand.wait()
     closing = asyncio.create_task(signer.shut_down())
     await asyncio.sleep(0)
     go_on.set()
     await closing
-    assert (await ended(sqlite_database, batch)).done_decision_ids == ("d-1",)
+    assert (await wait_for_batch_end(sqlite_database, batch)).done_decision_ids == ("d-1",)
 
 
 async def test_while_temporal_is_unavailable_the_same_act_is_sent_again(signer, signing_acts, sqlite_database):
@@ -165,7 +165,7 @@ async def test_while_temporal_is_unavailable_the_same_act_is_sent_again(signer, 
             raise TemporalUnavailable()
 
     signing_acts.doing = away_twice
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert signing_acts.tried == ["d-1", "d-1", "d-1", "d-2", "d-3"]
     assert len({key for _, key, _, _ in signing_acts.calls}) == 3
     assert batch.done_decision_ids == LIST
@@ -176,7 +176,7 @@ async def test_the_batch_ends_if_temporal_stays_unavailable(signer, signing_acts
         raise TemporalUnavailable()
 
     signing_acts.doing = away
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert (batch.failed_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))
     assert batch.items[0].error == "engine_away"
 
@@ -191,22 +191,22 @@ async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
         raise RuntimeError(f"could not open with {PIN}")
 
     signing_acts.doing = defect
-    batch = await ended(sqlite_database, await begun(signer))
+    batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert batch.pending_decision_ids == LIST
     assert logged == [f"batch.failed {batch.id} RuntimeError"]
 
 
 async def test_sent_twice_it_runs_once(signer, signing_acts, sqlite_database):
-    first, again = await asyncio.gather(begun(signer), begun(signer))
+    first, again = await asyncio.gather(start_batch(signer), start_batch(signer))
     assert first.id == again.id
-    await ended(sqlite_database, first)
-    await begun(signer)
+    await wait_for_batch_end(sqlite_database, first)
+    await start_batch(signer)
     await signer.shut_down()
     assert signing_acts.tried == list(LIST)
 
 
 async def test_the_secret_is_stored_nowhere(signer, sqlite_database):
-    await ended(sqlite_database, await begun(signer))
+    await wait_for_batch_end(sqlite_database, await start_batch(signer))
     stored = rows(sqlite_database.engine)
     assert stored["signing_batch_items"]
     assert not [table for table, lines in stored.items() if any(PIN.encode() in one for one in lines)]
@@ -220,12 +220,12 @@ async def test_a_long_decision_still_sends_heartbeats(signer, signing_acts, sqli
         await go_on.wait()
 
     signing_acts.doing = slow
-    batch = await begun(signer)
+    batch = await start_batch(signer)
     first = sqlite_database.signing_batches.get_batch(batch.id).beat_at
     beating = await wait_for_batch(sqlite_database, batch, lambda now: now.beat_at > first)
     assert beating.ended_at is None, "the heartbeat came while the decision was being signed"
     go_on.set()
-    await ended(sqlite_database, batch)
+    await wait_for_batch_end(sqlite_database, batch)
 
 
 async def test_the_signers_authority_is_read_again_for_each_decision(signer, signing_acts, sqlite_database):
@@ -235,7 +235,7 @@ async def test_the_signers_authority_is_read_again_for_each_decision(signer, sig
         sqlite_database.accounts.add_appointment("chu-tich", given)
 
     signing_acts.doing = appointed_meanwhile
-    await ended(sqlite_database, await begun(signer))
+    await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert [given in actor.appointments for actor in signing_acts.actors] == [False, True, True]
 
 

@@ -37,7 +37,7 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     for login in (*STRANGERS, "pho-chu-tich", "chu-tich"):
         person = await sign_in_client(anonymous_client, login)
         assert read_problem(await person.act(f"{here}/corrections", corrects)) == (403, "not_authorised")
-        sees = (await person.ask(f"/nominations/{named}")).is_success
+        sees = (await person.get(f"/nominations/{named}")).is_success
         refusal = (403, "not_authorised") if sees else (404, "unknown")
         assert read_problem(await person.act(f"{here}/cancellations", cancels)) == refusal, login
     same = by | {"names": {named: decision["recipients"][0]["unit_name"]}}
@@ -62,7 +62,7 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(se
     for path, act, other in (("strikes", leave_out, "so-noi-vu"), ("reassignment", to_chairman, "pho-chu-tich")):
         for login in (*STRANGERS, other):
             person = await sign_in_client(anonymous_client, login)
-            sees = (await person.ask(here)).is_success
+            sees = (await person.get(here)).is_success
             refusal = (403, "not_authorised") if sees else (404, "unknown")
             assert read_problem(await person.act(f"{here}/{path}", act)) == refusal, login
     vice = await sign_in_client(anonymous_client, "pho-chu-tich")

@@ -39,10 +39,10 @@ def database(client_without_temporal, sqlite_database):
     rules = load_rule_packs().select_rulebook_for_year(2023)
     pack = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     own, held, struck = (
-        samples.store(sqlite_database, NominationStage.AWAITING_DECISION, unit, unit_name=name, **pack)
+        samples.store_nomination(sqlite_database, NominationStage.AWAITING_DECISION, unit, unit_name=name, **pack)
         for unit, name in (("ban-dan-toc", "Ban Dân tộc"), ("so-y-te", "Bí Mật"), ("cao-dang", "Bí Mật"))
     )
-    draft = repository.record_decision(samples.drafted((own, held, struck))).decision
+    draft = repository.record_decision(samples.build_draft_step((own, held, struck))).decision
     hold = samples.build_act(f"{held.chain}:2", SYSTEM_ACTOR, reason="SECRET hold")
     repository.record_decision(strike_nomination(draft, held.id, hold))
 
@@ -72,7 +72,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(client_without_tem
     for login in ("ban-dan-toc", "kiem-toan"):
         reader = await sign_in_client(client_without_temporal, login)
         await sign_in(client_without_temporal, login)
-        answers = [await reader.ask(one) for one in ("/decisions", "/decisions/d-1", "/history", "/events")]
+        answers = [await reader.get(one) for one in ("/decisions", "/decisions/d-1", "/history", "/events")]
         for path in (
             "/decisions/d-1/recipients",
             "/decisions/d-1/history",
@@ -83,7 +83,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(client_without_tem
             answers.append(await client_without_temporal.get(path))
         assert [one.url for one in answers if not one.is_success] == []
         responses[login] = {str(one.url): one.text for one in answers}
-        case_file = await reader.ask("/decisions/d-1/case-file")
+        case_file = await reader.get("/decisions/d-1/case-file")
         assert (case_file.status_code == 403) is (login == "ban-dan-toc")
         client_without_temporal.cookies.clear()
     leaks = [url for url, text in responses["ban-dan-toc"].items() if "SECRET" in text or "Bí Mật" in text]
@@ -103,7 +103,7 @@ def test_queries_hide_them_for_every_caller(database):
 def test_a_replaced_or_annulled_scan_is_for_the_central_bodies(database):
     files, scans = FileAccess(HeldFiles(), database), (ANNULLED, REPLACED, CURRENT)
     assert [files.can_read_file(OUTSIDER, one.sha256, NOW) for one in scans] == [False, False, True]
-    assert all(files.can_read_file(samples.STANDING, one.sha256, NOW) for one in scans)
+    assert all(files.can_read_file(samples.STANDING_OFFICER, one.sha256, NOW) for one in scans)
 
 
 def test_a_past_day_shows_neither(database):

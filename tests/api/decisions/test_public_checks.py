@@ -7,7 +7,7 @@ from pathlib import Path
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.sandbox import MAX_CONCURRENT
 from suyton.domain.decision.signing import Examination
-from tests.api.accounts.remote_clients import someone_at
+from tests.api.accounts.remote_clients import open_client_from
 from tests.api.callers import API, read_problem
 
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
@@ -24,7 +24,7 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry
         return Examination("", readable=False)
 
     monkeypatch.setattr(SandboxedExaminer, "examine_signatures", slowly)
-    senders = [someone_at(f"198.51.100.{one}", client_without_temporal) for one in range(50)]
+    senders = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(50)]
     sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
     try:
         for _ in range(MAX_CONCURRENT):

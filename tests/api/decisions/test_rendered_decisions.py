@@ -34,18 +34,18 @@ from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.units.organisation import Unit
 from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.fixtures.service import Service
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
 from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, RULES
 from tests.support.papers.paper_sources import paper_sources
-from tests.support.people import person
+from tests.support.people import build_person
 
 SEES = Visibility(everything=True)
-CLERK = Reader(person("van-thu", (Role.RECORDS_CLERK, "bac-kan")), datetime.now(UTC), SEES)
+CLERK = Reader(build_person("van-thu", (Role.RECORDS_CLERK, "bac-kan")), datetime.now(UTC), SEES)
 DRAWN = {DecisionStage.IN_SIGNING, DecisionStage.SENT_BACK, DecisionStage.ISSUED}
 REPRINTED = {DecisionKind.GRANT, DecisionKind.CORRECT}
-OTHER = replace(CLERK, actor=person("kiem-toan", (Role.AUDITOR, "bac-kan")))
+OTHER = replace(CLERK, actor=build_person("kiem-toan", (Role.AUDITOR, "bac-kan")))
 PACKS = RulePacks.load(overlay="bac-kan")
 CODED = replace(ISSUED, stage=DecisionStage.ISSUED, code="7K3M9QXT2ABC", dated_on=date(2024, 1, 8))
 AWARDED = replace(
@@ -58,7 +58,7 @@ AWARDED = replace(
 )
 
 
-def sources_of(decision: Decision = CODED, nomination: Nomination = AWARDED, **more: Any) -> PaperSources:
+def build_paper_sources(decision: Decision = CODED, nomination: Nomination = AWARDED, **more: Any) -> PaperSources:
     """Build paper sources over a fake repository that holds only these cases."""
     records = SimpleNamespace(
         get_decision=lambda *_: decision,
@@ -78,7 +78,7 @@ def sources_of(decision: Decision = CODED, nomination: Nomination = AWARDED, **m
 
 
 def pdf_text(answer: RenderedFile) -> str:
-    return text_of(answer.content)
+    return read_pdf_text(answer.content)
 
 
 def alt_texts(answer: RenderedFile) -> str:
@@ -103,12 +103,12 @@ def alt_texts(answer: RenderedFile) -> str:
     ],
 )
 def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
-    assert {one.value for one in list_renderable_decision_papers(sources_of(), decision)} == papers
+    assert {one.value for one in list_renderable_decision_papers(build_paper_sources(), decision)} == papers
 
 
 @pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
 def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
-    text = pdf_text(of_decisions.render_decision_pdf(sources_of(), CODED.id, kind, CLERK))
+    text = pdf_text(of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, CLERK))
     assert CODED.number in text
     assert "ngày 08 tháng 01 năm 2024" in text
     assert "Bà Nguyễn Thị Phượng Huyền" in text
@@ -116,14 +116,14 @@ def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
 
 def test_a_certificate_says_where_it_can_be_verified():
     kind = DecisionPaper.CERTIFICATE
-    coded = of_decisions.render_decision_pdf(sources_of(), "d", kind, CLERK)
+    coded = of_decisions.render_decision_pdf(build_paper_sources(), "d", kind, CLERK)
     assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in alt_texts(coded)
-    uncoded = sources_of(replace(CODED, code=""))
+    uncoded = build_paper_sources(replace(CODED, code=""))
     assert "verify" not in alt_texts(of_decisions.render_decision_pdf(uncoded, "d", kind, CLERK))
 
 
 def test_a_draft_is_hidden_outside_the_central_bodies():
-    sources = sources_of(replace(CODED, stage=DecisionStage.IN_SIGNING))
+    sources = build_paper_sources(replace(CODED, stage=DecisionStage.IN_SIGNING))
     with pytest.raises(Unknown):
         of_decisions.render_decision_pdf(
             sources, "d", DecisionPaper.CERTIFICATE, replace(CLERK, visibility=Visibility(False))
@@ -131,14 +131,14 @@ def test_a_draft_is_hidden_outside_the_central_bodies():
 
 
 def test_only_who_prints_them_is_offered_certificates_and_gets_them():
-    assert set(list_papers_for_reader(sources_of(), CODED, CLERK)) == set(
-        list_renderable_decision_papers(sources_of(), CODED)
+    assert set(list_papers_for_reader(build_paper_sources(), CODED, CLERK)) == set(
+        list_renderable_decision_papers(build_paper_sources(), CODED)
     )
-    assert list_papers_for_reader(sources_of(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
+    assert list_papers_for_reader(build_paper_sources(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
     for kind in (DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT):
         with pytest.raises(NotAuthorised):
-            of_decisions.render_decision_pdf(sources_of(), CODED.id, kind, OTHER)
-    table = of_decisions.render_decision_pdf(sources_of(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
+            of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, OTHER)
+    table = of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
     assert CODED.number in pdf_text(table)
 
 
@@ -147,7 +147,9 @@ def issued_merit(played: Service) -> Decision:
     decisions = played.database.case_queries.list_decisions().items
     merits = [one for one in decisions if one.award_id == MERIT]
     return next(
-        one for one in merits if DecisionPaper.CERTIFICATE in list_renderable_decision_papers(sources_of(), one)
+        one
+        for one in merits
+        if DecisionPaper.CERTIFICATE in list_renderable_decision_papers(build_paper_sources(), one)
     )
 
 
@@ -157,17 +159,17 @@ async def test_only_who_prints_them_gets_certificates_over_http(service_after_st
     merit = issued_merit(service_after_story)
     path = f"/decisions/{merit.id}/drawn/{kind}"
     for login in ("so-noi-vu", "van-thu", merit.signer_id):
-        answer = await (await sign_in_client(anonymous_client, login)).ask(path)
+        answer = await (await sign_in_client(anonymous_client, login)).get(path)
         assert (answer.status_code, answer.content[:5]) == (200, b"%PDF-"), login
     for login in ("ban-dan-toc", "pho-khoi", "thu-ky", "uy-vien-01", "kiem-toan"):
-        answer = await (await sign_in_client(anonymous_client, login)).ask(path)
+        answer = await (await sign_in_client(anonymous_client, login)).get(path)
         assert read_problem(answer) == (403, "not_authorised"), login
 
 
 @pytest.mark.slow
 async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_after_story, anonymous_client):
     merit = issued_merit(service_after_story)
-    answer = await (await sign_in_client(anonymous_client, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
+    answer = await (await sign_in_client(anonymous_client, "van-thu")).get(f"/decisions/{merit.id}/drawn/certificate")
     pages = pypdf.PdfReader(io.BytesIO(answer.content)).pages
     # Another test corrects the merit of the first.
     *_, (page, last) = zip(pages, merit.standing, strict=True)
@@ -198,14 +200,14 @@ def test_a_notice_states_how_the_nomination_ended(stage):
 
 
 def test_a_notice_of_award_names_decision_and_recipient():
-    answer = of_decisions.render_result_notice(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
+    answer = of_decisions.render_result_notice(build_paper_sources(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
     text = pdf_text(answer)
     assert CODED.number in text
     assert "bà Nguyễn Thị Phượng Huyền" in text
 
 
 def test_no_notice_of_award_for_a_name_that_was_struck():
-    sources = sources_of(nomination=replace(AWARDED, id="n-3"))
+    sources = build_paper_sources(nomination=replace(AWARDED, id="n-3"))
     with pytest.raises(DocumentUnavailable):
         of_decisions.render_result_notice(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
 
@@ -216,7 +218,7 @@ def test_no_notice_of_award_for_a_name_that_was_struck():
 )
 def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
-    sources = sources_of(nomination=case)
+    sources = build_paper_sources(nomination=case)
     text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
@@ -227,7 +229,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     lines = (replace(one, award_id=MERIT, recused=1) for one in ROUND.tally.lines)
     round_ = replace(ROUND, tally=replace(ROUND.tally, lines=tuple(lines)))
     case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
-    sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
+    sources = replace(build_paper_sources(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
     sources.case_queries.get_round = lambda _: round_
     text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert "1/3 (33,33%)" in text
@@ -235,7 +237,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
 
 def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
-    sources = sources_of(get_unit=lambda _: renamed)
+    sources = build_paper_sources(get_unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
     text = pdf_text(of_nominations.render_nomination_pdf(sources, "n-2", kind, CLERK))
     assert "SỞ Y TẾ" in text
@@ -245,7 +247,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
 
 @pytest.mark.parametrize("draft", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
 def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
-    sources = sources_of(draft)
+    sources = build_paper_sources(draft)
     assert list_papers_for_reader(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
     rendered = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, OTHER)
     assert draft.standing[0].unit_name in pdf_text(rendered)
@@ -260,6 +262,6 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
 
 def test_there_is_no_draft_to_read_once_it_is_signed():
     signed = replace(CODED, stage=DecisionStage.SIGNED)
-    assert list_papers_for_reader(sources_of(signed), signed, CLERK) == ()
+    assert list_papers_for_reader(build_paper_sources(signed), signed, CLERK) == ()
     with pytest.raises(DocumentUnavailable):
-        of_decisions.render_decision_pdf(sources_of(signed), signed.id, DecisionPaper.DRAFT, CLERK)
+        of_decisions.render_decision_pdf(build_paper_sources(signed), signed.id, DecisionPaper.DRAFT, CLERK)

@@ -7,7 +7,7 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_sources import rendered_papers
 from tests.support.papers.plain_papers import SECRET
@@ -36,13 +36,13 @@ async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print
     path, office = f"/decisions/{case['decision_id']}", await sign_in_client(client, "so-noi-vu")
     await rename_signer(client, name)
     for paper in ("draft", "printed_draft"):
-        assert name in text_of((await office.ask(f"{path}/drawn/{paper}")).content)
+        assert name in read_pdf_text((await office.get(f"{path}/drawn/{paper}")).content)
     assert name in (await open_as(client, "so-noi-vu", f"{path}/history")).words
     client.cookies.clear()
     await advance_nomination(client, case["id"], "awarded")
     assert (await office.read(path))["signer_name"] == name
-    assert name in text_of((await office.ask(f"{path}/drawn/certificate")).content)
-    assert name in (await office.ask(f"/nominations/{case['id']}/summary")).text
+    assert name in read_pdf_text((await office.get(f"{path}/drawn/certificate")).content)
+    assert name in (await office.get(f"/nominations/{case['id']}/summary")).text
 
 
 async def test_a_file_that_was_prepared_under_the_former_name_must_be_prepared_again(client):

@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client
-from tests.api.decisions.drafts import drafted
+from tests.api.decisions.drafts import submit_drafts
 from tests.fixtures.service import Service
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET
@@ -28,7 +28,7 @@ async def desks_left_empty(anonymous_client: httpx.AsyncClient, service_after_st
                 await chairman.do(here, {"reason": "Thử xong"})
 
 
-def batch_of(ids: list[str], act: str = "sign", secret: str = SECRET, **more: bool) -> Json:
+def build_batch_body(ids: list[str], act: str = "sign", secret: str = SECRET, **more: bool) -> Json:
     return {"act": act, "decision_ids": ids, "secret": secret, **more}
 
 
@@ -42,7 +42,7 @@ async def ended(person: ApiClient, batch: Json) -> Json:
     return batch
 
 
-async def run(person: ApiClient, body: Json) -> Json:
+async def run_batch(person: ApiClient, body: Json) -> Json:
     return await ended(person, await person.do("/signing-batches", body, 202))
 
 
@@ -55,12 +55,12 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(service_a
         await sign_in_client(anonymous_client, "chu-tich"),
         await sign_in_client(anonymous_client, "van-thu"),
     )
-    first, other, last = await drafted(anonymous_client, "chu-tich", "pho-chu-tich", "chu-tich")
-    batch = await run(chairman, batch_of([first, other, "d-none", last]))
+    first, other, last = await submit_drafts(anonymous_client, "chu-tich", "pho-chu-tich", "chu-tich")
+    batch = await run_batch(chairman, build_batch_body([first, other, "d-none", last]))
     assert batch["standing"] == "finished"
     assert results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
     assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
-    batch = await run(clerk, batch_of([last, other, first], "issue", publish=True))
+    batch = await run_batch(clerk, build_batch_body([last, other, first], "issue", publish=True))
     assert results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
     stored = [await clerk.read(f"/decisions/{one}") for one in (last, first)]
     numbers = [int(one["number"].partition("/")[0]) for one in stored]
@@ -69,8 +69,8 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(service_a
 
 
 async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(service_after_story, anonymous_client):
-    (draft,) = await drafted(anonymous_client, "chu-tich")
-    await run(await sign_in_client(anonymous_client, "chu-tich"), batch_of([draft]))
+    (draft,) = await submit_drafts(anonymous_client, "chu-tich")
+    await run_batch(await sign_in_client(anonymous_client, "chu-tich"), build_batch_body([draft]))
     links = (await open_as(anonymous_client, "chu-tich", "/recent")).links
     assert f"/decisions/{draft}" in links
     assert [one for one in links if one.startswith("/many")] == []
@@ -81,8 +81,8 @@ async def test_sending_back_is_an_exception_only_after_the_signature(service_aft
         await sign_in_client(anonymous_client, "chu-tich"),
         await sign_in_client(anonymous_client, "kiem-toan"),
     )
-    signed, unsigned = await drafted(anonymous_client, "chu-tich", "chu-tich")
-    await run(chairman, batch_of([signed]))
+    signed, unsigned = await submit_drafts(anonymous_client, "chu-tich", "chu-tich")
+    await run_batch(chairman, build_batch_body([signed]))
     for draft in (signed, unsigned):
         await chairman.do(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
     listed = {one["chain"] for one in await auditor.read_list("/exceptions?kind=corrected")}
@@ -93,21 +93,21 @@ async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_
     service_after_story, anonymous_client
 ):
     chairman, key = await sign_in_client(anonymous_client, "chu-tich"), make_unique_key()
-    (draft,) = await drafted(anonymous_client, "chu-tich")
-    answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]
+    (draft,) = await submit_drafts(anonymous_client, "chu-tich")
+    answers = [await chairman.act("/signing-batches", build_batch_body([draft]), key=key) for _ in range(2)]
     assert len({answer.json()["id"] for answer in answers}) == 1
     assert results(await ended(chairman, answers[1].json())) == [("done", "")]
-    other = await chairman.act("/signing-batches", batch_of([draft], "issue"), key=key)
+    other = await chairman.act("/signing-batches", build_batch_body([draft], "issue"), key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")
 
 
 async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
-    begun = (await chairman.act("/signing-batches", batch_of(["d-none"]))).json()
+    begun = (await chairman.act("/signing-batches", build_batch_body(["d-none"]))).json()
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
         other_user = await sign_in_client(anonymous_client, login)
         where = f"/signing-batches/{begun['id']}"
-        assert read_problem(await other_user.ask(where)) == (404, "unknown"), login
+        assert read_problem(await other_user.get(where)) == (404, "unknown"), login
         assert read_problem(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
     own = await chairman.act(f"/signing-batches/{begun['id']}/stop", {})
     assert own.status_code == 202
@@ -116,9 +116,9 @@ async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(service_aft
 
 @pytest.mark.parametrize("act", ["sign", "issue"])
 async def test_a_batch_gives_nobody_an_authority_they_lack(service_after_story, anonymous_client, act):
-    (draft,) = await drafted(anonymous_client, "chu-tich")
+    (draft,) = await submit_drafts(anonymous_client, "chu-tich")
     for login in ("ban-dan-toc", "truong-khoi", "so-noi-vu", "kiem-toan", "uy-vien-01"):
-        batch = await run(await sign_in_client(anonymous_client, login), batch_of([draft], act))
+        batch = await run_batch(await sign_in_client(anonymous_client, login), build_batch_body([draft], act))
         assert results(batch)[0][0] == "failed", login
         assert results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
     chairman = await sign_in_client(anonymous_client, "chu-tich")
@@ -127,8 +127,8 @@ async def test_a_batch_gives_nobody_an_authority_they_lack(service_after_story, 
 
 async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
-    drafts = await drafted(anonymous_client, "chu-tich", "chu-tich")
-    batch = await run(chairman, batch_of(drafts, secret="0000"))
+    drafts = await submit_drafts(anonymous_client, "chu-tich", "chu-tich")
+    batch = await run_batch(chairman, build_batch_body(drafts, secret="0000"))
     assert batch["standing"] == "stopped"
     assert results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
     assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
@@ -136,5 +136,5 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(service_after
 
 async def test_what_is_sent_is_looked_at_before_a_batch_begins(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
-    for wrong in (batch_of([]), batch_of(["d-1"], "strike"), {"act": "sign"}):
+    for wrong in (build_batch_body([]), build_batch_body(["d-1"], "strike"), {"act": "sign"}):
         assert read_problem(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")

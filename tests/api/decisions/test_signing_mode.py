@@ -19,7 +19,7 @@ from tests.api.nominations.stages import create_nomination_at
 from tests.factories.databases import set_up_province
 from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.page_reading import read_page, send
+from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import SECRET, bound_to, build_plain_pdf
 from tests.support.people import ADMINISTRATOR, LONG_AGO
@@ -125,7 +125,7 @@ async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificate
     certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
     assert all(one in home.text for one in certificates)
     form = (await open_as(client_without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
-    assert (await send(client_without_temporal, form, {"signing_mode": "paper"})).status_code == 303
+    assert (await submit_form(client_without_temporal, form, {"signing_mode": "paper"})).status_code == 303
     home = await open_as(client_without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số" not in home.text
     assert not any(one in home.text for one in certificates)
@@ -139,7 +139,7 @@ async def test_only_the_administrator_chooses_and_until_then_both_ways_work(clie
     assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
     assert read_problem(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
     assert (await admin.act(MODE, {"signing_mode": "fax"})).status_code == 422
-    assert (await unit.ask(MODE)).status_code == 404
+    assert (await unit.get(MODE)).status_code == 404
     receipt = await admin.do_twice(MODE, {"signing_mode": "digital"})
     assert receipt["tag"] == "administrator:signing_mode:chosen"
     chosen = await clerk.read(MODE)
@@ -251,7 +251,7 @@ async def test_without_a_key_in_the_service_nobody_is_asked_for_a_pin(province, 
     await province.do(CERTIFIED, f"{draft}/preparation", {})
     assert f"{draft}#sign" in (await province.page(CERTIFIED, "/signing")).links
     assert not await province.asks_for_a_pin(CERTIFIED, *pages, "/signing/all")
-    empty = await send(province.browser, (await province.page(CERTIFIED, draft)).form("sign"), {})
+    empty = await submit_form(province.browser, (await province.page(CERTIFIED, draft)).form("sign"), {})
     assert empty.status_code == 422
     assert "PIN" not in read_page(empty.text).text
 

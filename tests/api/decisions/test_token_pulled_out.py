@@ -23,7 +23,7 @@ from tests.fixtures.offices import run_office
 from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.not_run import needs_softhsm
 from tests.support.papers.pki import Authority, write_trust
 from tests.support.papers.softhsm import PIN, SoftTokens
@@ -86,7 +86,7 @@ async def signing(
         app = create_app(
             settings, database=sqlite_database, paperwork=paperwork, rulebooks=load_rule_packs(), client=office.client
         )
-        async with visit(app) as client:
+        async with open_http_client(app) as client:
             yield Signing(client, sqlite_database, tokens, decision)
 
 

@@ -9,7 +9,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, ApiClient, Json, do_with_retries, read_problem, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import FormRead, PageRead, open_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import SECRET
@@ -66,8 +66,8 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
         paid = await office.read(draft)
         assert paid["total_vnd"] == 43_330_000
-        table = await office.ask(f"{draft}/drawn/money_table")
-        table_text = text_of(table.content)
+        table = await office.get(f"{draft}/drawn/money_table")
+        table_text = read_pdf_text(table.content)
         for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
             assert sum_vnd in table_text
 
@@ -91,7 +91,7 @@ async def enter_wage(keeper: ApiClient, vnd: str) -> None:
         "is_checked": False,
     }
     await keeper.do("/provinces/bac-kan/rules", wage)
-    await keeper.ask("/rules")  # pages ask for the rules now and then; this has them asked now
+    await keeper.get("/rules")  # pages ask for the rules now and then; this has them asked now
 
 
 async def propose(unit: ApiClient) -> list[str]:

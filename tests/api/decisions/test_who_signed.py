@@ -181,7 +181,7 @@ async def test_events_and_the_case_file_name_the_signer(anonymous_client, servic
     assert (await auditor.read(f"/events/{event['place']}"))["signature"]["name"] == SIGNER
 
     file = tmp_path / "case.zip"
-    file.write_bytes((await auditor.ask(f"/decisions/{paper.id}/case-file")).content)
+    file.write_bytes((await auditor.get(f"/decisions/{paper.id}/case-file")).content)
     with ZipFile(file) as archive:
         (name,) = [one for one in archive.namelist() if one == "history.pdf"]
         pages = PdfDocument(archive.read(name))

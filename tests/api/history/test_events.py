@@ -14,7 +14,7 @@ from suyton.adapters.persistence.history import order as audit_order
 from tests.adapters.persistence import samples
 from tests.api.callers import API, ApiClient, Json, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.support.in_process import build_app
 
 pytestmark = pytest.mark.slow
@@ -23,7 +23,7 @@ UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")
 """The one in the middle belongs to another bloc than the cases."""
 
 
-async def followed(caller: ApiClient, after: int = 0, **params: object) -> tuple[list[Json], int]:
+async def read_whole_feed(caller: ApiClient, after: int = 0, **params: object) -> tuple[list[Json], int]:
     """Read the feed to its end, and return the events and the final position."""
     events: list[Json] = []
     reached = after
@@ -38,13 +38,13 @@ async def followed(caller: ApiClient, after: int = 0, **params: object) -> tuple
 async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    events, reached = await followed(auditor, limit=2)
+    events, reached = await read_whole_feed(auditor, limit=2)
     placed = sqlite_database.audit_order.list_entries_after(0, 100)
     assert [(event["place"], event["type"], event["case"]) for event in events] == [
         (one.place, one.sealed.entry.tag, one.sealed.entry.chain) for one in placed
     ]
     assert reached == len(placed) > len(UNITS)
-    assert read_problem(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
+    assert read_problem(await auditor.get("/events", after=reached + 1)) == (404, "unknown")
 
 
 async def test_hidden_events_are_skipped_as_in_the_history(client_without_temporal, sqlite_database, monkeypatch):
@@ -52,55 +52,55 @@ async def test_hidden_events_are_skipped_as_in_the_history(client_without_tempor
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     caller = await sign_in_client(client_without_temporal, UNITS[1])
-    events, reached = await followed(caller)
+    events, reached = await read_whole_feed(caller)
     seen = {hashed["entry"]["chain"] for hashed in await caller.read_list("/history")}
     assert {event["case"] for event in events} == seen
     assert [event["place"] for event in events] == [reached - 1]
     (link,) = (event["link"].partition(API)[2] for event in events)
     assert (await caller.read(link))["entry"]["chain"] in seen
-    assert read_problem(await caller.ask(f"/events/{reached}")) == (404, "unknown")
+    assert read_problem(await caller.get(f"/events/{reached}")) == (404, "unknown")
 
 
 async def test_events_are_filtered_by_type_and_by_case(auditor, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    (*_, last), reached = await followed(auditor)
-    assert await followed(auditor, case=last["case"]) == ([last], reached)
-    assert await followed(auditor, type="clerk:decision:issued") == ([], reached)
+    (*_, last), reached = await read_whole_feed(auditor)
+    assert await read_whole_feed(auditor, case=last["case"]) == ([last], reached)
+    assert await read_whole_feed(auditor, type="clerk:decision:issued") == ([], reached)
 
 
 async def test_a_misspelt_type_beside_a_known_one_is_named_in_the_header(auditor, sqlite_database):
     samples.propose(sqlite_database, UNITS[0])
-    answer = await auditor.ask("/events", type=["proposed", "withdrawnn"])
+    answer = await auditor.get("/events", type=["proposed", "withdrawnn"])
     assert (len(answer.json()["items"]), answer.headers.get("X-Ignored-Parameters")) == (1, "type=withdrawnn")
-    assert "X-Ignored-Parameters" not in (await auditor.ask("/events", type=["proposed", "withdrawn"])).headers
-    assert read_problem(await auditor.ask("/events", type="withdrawnn")) == (422, "event_type_unknown")
+    assert "X-Ignored-Parameters" not in (await auditor.get("/events", type=["proposed", "withdrawn"])).headers
+    assert read_problem(await auditor.get("/events", type="withdrawnn")) == (422, "event_type_unknown")
 
 
 async def test_a_case_may_be_awaited_before_it_exists_but_not_under_a_misspelt_type(auditor):
     assert (await auditor.read("/events", case="round:2040.vhxh"))["items"] == []
-    assert read_problem(await auditor.ask("/events", case="rond:2040.vhxh"))[0] == 422
+    assert read_problem(await auditor.get("/events", case="rond:2040.vhxh"))[0] == 422
 
 
 @pytest.mark.parametrize("told_of", ["last", "nobody"])
 async def test_a_restored_database_reuses_no_position(auditor, sqlite_database, told_of):
     samples.propose(sqlite_database, UNITS[0])
-    events, saved_position = await followed(auditor)
+    events, saved_position = await read_whole_feed(auditor)
     lost = saved_position + 5
     """Others heard of so many more, which the backup does not have."""
     for unit in UNITS[1:]:
         sqlite_database.audit_order.skip_positions_after_restore(lost if told_of == "last" else None)
         samples.propose(sqlite_database, unit)
-        back = await auditor.ask("/events", after=lost)
+        back = await auditor.get("/events", after=lost)
         assert read_problem(back) == (404, "unknown")
         assert back.json()["facts"]["reached"] == str(saved_position)
-        (event,), reached = await followed(auditor, after=saved_position)
+        (event,), reached = await read_whole_feed(auditor, after=saved_position)
         assert event["place"] == reached > lost
         linked = await auditor.read(event["link"].partition(API)[2])
         assert linked["entry"]["chain"] == event["case"]
         events.append(event)
         saved_position, lost = reached, reached + 5
-    assert (await followed(auditor))[0] == events
+    assert (await read_whole_feed(auditor))[0] == events
     assert sqlite_database.audit_order.assign_and_get_last_position() == len(events), "the log counts on without a gap"
 
 
@@ -109,24 +109,24 @@ async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[A
     """Return an auditor's client on a real server, where waits interleave with background tasks."""
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
-    async with served(app) as url, httpx.AsyncClient(base_url=url, timeout=30) as caller:
+    async with serve_app(app) as url, httpx.AsyncClient(base_url=url, timeout=30) as caller:
         yield await sign_in_client(caller, "kiem-toan")
 
 
 async def test_many_wait_without_a_connection_and_are_notified_at_once(follower, sqlite_database):
     before = sqlite_database.audit_order.assign_and_get_last_position()
-    waiting = [asyncio.create_task(follower.ask("/events", after=before, wait=30)) for _ in range(MAX_STREAMS_PER_USER)]
+    waiting = [asyncio.create_task(follower.get("/events", after=before, wait=30)) for _ in range(MAX_STREAMS_PER_USER)]
     await asyncio.sleep(1)
-    assert (await follower.ask("/me")).status_code == 200, "they hold no connection"
+    assert (await follower.get("/me")).status_code == 200, "they hold no connection"
     assert not any(one.done() for one in waiting)
     assert sqlite_database.connections < MAX_STREAMS_PER_USER
-    once_more = await follower.ask("/events", after=before, wait=30)
+    once_more = await follower.get("/events", after=before, wait=30)
     assert read_problem(once_more) == (429, "too_many_requests")
     samples.propose(sqlite_database, UNITS[0])
     received = [answer.json() for answer in await asyncio.gather(*waiting)]
     assert {one["reached"] for one in received} == {before + 1}
     assert all(len(one["items"]) == 1 for one in received)
-    nothing = await follower.ask("/events", after=before + 1, wait=1)
+    nothing = await follower.get("/events", after=before + 1, wait=1)
     assert nothing.json() == {"items": [], "reached": before + 1}
 
 
@@ -171,5 +171,5 @@ async def test_one_answer_has_all_events_of_a_case_however_long_the_log(auditor,
     monkeypatch.setattr(audit_order, "BATCH_SIZE", 1)
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    (*_, last), reached = await followed(auditor)
+    (*_, last), reached = await read_whole_feed(auditor)
     assert await auditor.read("/events", case=last["case"]) == {"items": [last], "reached": reached}

@@ -15,7 +15,7 @@ from suyton.transparency.witnesses import LogKeys, Witness
 from suyton.transparency.witnessing import WitnessState
 from tests.adapters.persistence import samples
 from tests.factories.databases import LOG_KEYS
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 
 LOG = LOG_KEYS.own.public_key
 
@@ -70,11 +70,11 @@ def test_a_tile_has_no_more_than_256_hashes():
 async def test_witnesses_confirm_what_they_are_shown(sqlite_url, witness_state, monkeypatch):
     monkeypatch.setattr(asking, "WITNESS_TIMEOUT_SECONDS", 60.0)  # a machine may be busy with other tests
     unavailable_key = WitnessState.load_or_create(Path(f"{witness_state._file}-away"), "xa.example.vn").public_key
-    async with served(create_witness_app(witness_state)) as url:
+    async with serve_app(create_witness_app(witness_state)) as url:
         witnesses = Witness(witness_state.public_key, url), Witness(unavailable_key, "http://127.0.0.1:1")
         with Database.connect(sqlite_url, log_keys=LogKeys(LOG_KEYS.own, witnesses)) as database:
             for unit in ("x", "y"):
-                database.cases.record_nomination(samples.proposed(unit))
+                database.cases.record_nomination(samples.build_proposal_step(unit))
                 found = await asyncio.to_thread(database.transparency_log.sign_checkpoint_if_log_grew)
                 assert found is not None
                 assert found.note.verify_and_get_signing_time(witness_state.public_key)

@@ -8,11 +8,11 @@ from tests.fixtures.service import Service
 UNITS = ("so-khoa-hoc", "bao-hiem")
 
 
-async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
+async def propose_sudden_award(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
     """A case that lies before the standing body at once."""
     unit = await sign_in_client(caller, unit_id)
     return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
 
 
-def stage_of(service: Service, case: str) -> str:
+def read_stage(service: Service, case: str) -> str:
     return service.database.case_queries.get_nomination(case).stage

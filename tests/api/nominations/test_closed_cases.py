@@ -115,7 +115,7 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_afte
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}
     round_ = queries.get_round("2023.vhxh")
     unit = next(line.unit_id for line in round_.scores if line.unit_id not in taken)
-    case = there.proposed(round_, unit, FLAG)
+    case = there.record_proposal(round_, unit, FLAG)
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
     reported = there.process(case, *ways)
     there.moved(reported, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu"), "Đạt"))
@@ -143,22 +143,22 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_
     assert read_problem(await unit.act(path, paper))[0] == 409
     outsider = await sign_in_client(anonymous_client, "so-tai-chinh")
     assert read_problem(await outsider.act(path, paper)) == (404, "unknown")
-    assert read_problem(await outsider.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
+    assert read_problem(await outsider.get("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
 async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anonymous_client):
     known = await ids(service_after_story)
     unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
-    assert read_problem(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
-    issued = await unit.ask(f"/decisions/{known['decision']}")
+    assert read_problem(await unit.get(f"/sittings/{known['sitting']}")) == (404, "unknown")
+    issued = await unit.get(f"/decisions/{known['decision']}")
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")
 
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lục Văn Thảo"}
     case = await create_nomination_at(anonymous_client, "in_signing", "ban-dan-toc", **person)
     draft, office = f"/decisions/{case['decision_id']}", await sign_in_client(anonymous_client, "so-noi-vu")
-    assert (await office.ask(draft)).status_code == 200
-    assert read_problem(await unit.ask(draft)) == (404, "unknown")
+    assert (await office.get(draft)).status_code == 200
+    assert read_problem(await unit.get(draft)) == (404, "unknown")
     await advance_nomination(anonymous_client, case["id"], "awarded")
     assert (await unit.read(draft))["stage"] == "issued"
 
@@ -170,7 +170,7 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(ser
         await sign_in_client(anonymous_client, "ban-dan-toc"),
     )
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):
-        taken = await auditor.ask(f"{case}/case-file")
+        taken = await auditor.get(f"{case}/case-file")
         assert taken.status_code == 200, taken.text
         found = verify_case_file(BytesIO(taken.content), [LOG_KEYS.own.public_key])
         assert (found.faults, found.files > 0) == ((), True)
@@ -179,6 +179,6 @@ async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(ser
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
-        assert read_problem(await unit.ask(f"{case}/case-file")) == (403, "case_file_restricted")
+        assert read_problem(await unit.get(f"{case}/case-file")) == (403, "case_file_restricted")
     tags = {entry.content["tag"] for _, entry in found.lines}
     assert "clerk:decision:issued" in tags

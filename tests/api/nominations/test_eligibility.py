@@ -19,7 +19,7 @@ RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"
 def case(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> str:
     """Return the path of a unit's case in appraisal, under the rule pack of its year."""
     pack = pack_of(load_rule_packs().select_rulebook_for_year(2023))
-    case = samples.store(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
+    case = samples.store_nomination(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
     return f"/nominations/{case.id}/eligibility"
 
 
@@ -51,7 +51,7 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, standing
 async def test_the_record_of_a_unit_is_not_disclosed_to_its_bloc(client_without_temporal, case):
     for login in ("truong-khoi", "so-van-hoa", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await outsider.ask(case)) == (404, "unknown"), login
+        assert read_problem(await outsider.get(case)) == (404, "unknown"), login
 
 
 FINDINGS = (
@@ -94,7 +94,7 @@ async def test_a_unit_is_not_told_that_somebody_has_denounced_it(client_without_
     for login, is_disclosed in (("ban-dan-toc", False), ("so-noi-vu", True)):
         reader = await sign_in_client(client_without_temporal, login)
         for path in (record, case):
-            assert ("complaint" in (await reader.ask(path)).text) is is_disclosed, path
+            assert ("complaint" in (await reader.get(path)).text) is is_disclosed, path
 
 
 def test_a_word_inside_an_id_is_not_translated():

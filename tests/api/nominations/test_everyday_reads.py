@@ -43,7 +43,7 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
     decision = (await unit.read(f"/nominations/{case_id}/summary"))["decision"]
     (recipient,) = (await unit.read(f"/decisions/{decision['id']}"))["recipients"]
     assert decision["citation"] == recipient["merit"] != ""
-    assert (await unit.ask(decision["pdf_href"].removeprefix(API))).content.startswith(b"%PDF")
+    assert (await unit.get(decision["pdf_href"].removeprefix(API))).content.startswith(b"%PDF")
 
     events = await unit.read_list("/events", nomination_id=case_id)
     assert [(one["stage"], one["is_closed"]) for one in events[-2:]] == [("in_signing", False), ("awarded", True)]
@@ -51,9 +51,9 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
     assert await unit.read_list("/events", case=case_id, unit_id=UNIT, type="awarded") == events[-1:]
     assert await unit.read_list("/events", case=decision["id"], type="issued")
     assert len(await unit.read_list("/history", chain=case_id)) == len(events)
-    assert read_problem(await unit.ask("/events", nomination_id=f"{case_id}x")) == (404, "unknown")
-    assert read_problem(await unit.ask("/events", case=f"{case_id}x")) == (404, "unknown")
-    assert read_problem(await unit.ask("/events", unit_id="so-y-tee")) == (404, "unknown")
+    assert read_problem(await unit.get("/events", nomination_id=f"{case_id}x")) == (404, "unknown")
+    assert read_problem(await unit.get("/events", case=f"{case_id}x")) == (404, "unknown")
+    assert read_problem(await unit.get("/events", unit_id="so-y-tee")) == (404, "unknown")
 
 
 async def test_a_unit_that_has_voted_is_told_who_has_not(anonymous_client):

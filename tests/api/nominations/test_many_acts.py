@@ -3,7 +3,7 @@
 import pytest
 
 from tests.api.callers import sign_in_client
-from tests.api.nominations.proposals import UNITS, proposed
+from tests.api.nominations.proposals import UNITS, propose_sudden_award
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 
 async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(anonymous_client, service):
-    cases = [await proposed(anonymous_client, unit) for unit in UNITS]
+    cases = [await propose_sudden_award(anonymous_client, unit) for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
     form = (await open_page(anonymous_client, "/many", ticked)).form("return_for_supplement")
@@ -47,7 +47,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anon
 
 
 async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymous_client, service):
-    cases = [await proposed(anonymous_client, unit, "Cứu rừng") for unit in UNITS]
+    cases = [await propose_sudden_award(anonymous_client, unit, "Cứu rừng") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
     page = await open_page(anonymous_client, "/many", ticked)
@@ -61,7 +61,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymo
 
 
 async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anonymous_client, service):
-    case = await proposed(anonymous_client, "so-khoa-hoc", "Dập dịch")
+    case = await propose_sudden_award(anonymous_client, "so-khoa-hoc", "Dập dịch")
     tax = "Xác nhận của Thuế tỉnh"
     await sign_in(anonymous_client, "so-noi-vu")
     form = (await open_page(anonymous_client, f"/nominations/{case}")).form("return_for_supplement")
@@ -84,7 +84,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
 
 
 async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(anonymous_client, service):
-    cases = [await proposed(anonymous_client, unit, "Phòng dịch") for unit in UNITS]
+    cases = [await propose_sudden_award(anonymous_client, unit, "Phòng dịch") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     queries = service.database.case_queries
 

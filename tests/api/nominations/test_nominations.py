@@ -37,7 +37,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
         yield client
 
 
-async def proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
+async def build_proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
     return {
         "round_id": ROUND,
         "unit_id": unit_id,
@@ -50,7 +50,7 @@ async def proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
 @pytest.mark.slow
 async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
     unit = await sign_in_client(client, "so-y-te")
-    body, key = await proposal(unit, "so-y-te", FLAG), make_unique_key()
+    body, key = await build_proposal(unit, "so-y-te", FLAG), make_unique_key()
     first = await unit.act("/nominations", body, key=key)
     second = await unit.act("/nominations", body, key=key)
     assert (first.status_code, second.status_code) == (201, 201)
@@ -77,7 +77,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
 )
 async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, words):
     unit = await sign_in_client(client, "so-y-te")
-    body = await proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
+    body = await build_proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
     answer = await unit.act("/nominations", body, language="vi")
     assert read_problem(answer) == (422, refusal)
     problem = answer.json()
@@ -90,7 +90,7 @@ async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, wo
 async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     unit = await sign_in_client(client, "ban-dan-toc")
     key = make_unique_key()
-    body = await proposal(unit, "ban-dan-toc")
+    body = await build_proposal(unit, "ban-dan-toc")
     assert (await unit.act("/nominations", body, key=key)).status_code == 201
     where = f"/nominations/{ROUND}.ban-dan-toc.{MERIT}"
     reused = await unit.act(f"{where}/withdrawal", {"reason": "Nhầm"}, key=key)
@@ -100,7 +100,7 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
 
 async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receipt_with_the_same(client):
     unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), make_unique_key(), make_unique_key()
-    body = await proposal(unit, "so-thong-tin")
+    body = await build_proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)
     other = await unit.act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")
@@ -115,16 +115,16 @@ async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receip
 
 async def test_an_act_without_a_key_is_not_done(client):
     unit = await sign_in_client(client, "so-van-hoa")
-    body = await proposal(unit, "so-van-hoa")
+    body = await build_proposal(unit, "so-van-hoa")
     answer = await client.post("/api/v1/nominations", json=body, headers=unit.headers)
     assert read_problem(answer) == (400, "idempotency_key_missing")
-    missing = await unit.ask(f"/nominations/{ROUND}.so-van-hoa.{MERIT}")
+    missing = await unit.get(f"/nominations/{ROUND}.so-van-hoa.{MERIT}")
     assert read_problem(missing) == (404, "unknown")
 
 
 async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     unit = await sign_in_client(client, "so-lao-dong")
-    body, key = await proposal(unit, "so-lao-dong"), make_unique_key()
+    body, key = await build_proposal(unit, "so-lao-dong"), make_unique_key()
     first = await unit.act("/nominations", body, key=key)
     where = f"/nominations/{ROUND}.so-lao-dong.{MERIT}"
     withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, make_unique_key()
@@ -159,13 +159,13 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
 )
 async def test_an_invalid_proposal_is_refused_with_its_own_error_code(client, login, changed, expected):
     unit = await sign_in_client(client, login)
-    body = await proposal(unit, "so-van-hoa") | changed
+    body = await build_proposal(unit, "so-van-hoa") | changed
     assert read_problem(await unit.act("/nominations", body)) == expected
 
 
 async def test_a_paper_that_was_never_handed_in_is_refused(client):
     unit = await sign_in_client(client, "so-van-hoa")
-    body = await proposal(unit, "so-van-hoa")
+    body = await build_proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
     assert read_problem(await unit.act("/nominations", body)) == (422, "document_missing")
 
@@ -173,15 +173,15 @@ async def test_a_paper_that_was_never_handed_in_is_refused(client):
 @pytest.mark.slow
 async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     unit = await sign_in_client(client, "so-khoa-hoc")
-    body = await proposal(unit, "so-khoa-hoc")
+    body = await build_proposal(unit, "so-khoa-hoc")
     await unit.do("/nominations", body, 201)
     where = f"/nominations/{ROUND}.so-khoa-hoc.{MERIT}"
     for login in ("so-y-te", "kiem-toan", "so-noi-vu", "chu-tich"):
-        assert (await (await sign_in_client(client, login)).ask(where)).status_code == 200, login
+        assert (await (await sign_in_client(client, login)).get(where)).status_code == 200, login
     outsider = await sign_in_client(client, "so-tai-chinh")
-    assert read_problem(await outsider.ask(where)) == (404, "unknown")
-    assert read_problem(await outsider.ask(f"{where}/history")) == (404, "unknown")
-    assert read_problem(await outsider.ask(f"/rounds/{ROUND}")) == (404, "unknown")
+    assert read_problem(await outsider.get(where)) == (404, "unknown")
+    assert read_problem(await outsider.get(f"{where}/history")) == (404, "unknown")
+    assert read_problem(await outsider.get(f"/rounds/{ROUND}")) == (404, "unknown")
     found = await outsider.read_list("/nominations", round_id=ROUND)
     assert found == []
     chain = f"nomination:{ROUND}.so-khoa-hoc.{MERIT}"
@@ -190,7 +190,7 @@ async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     by_id = {"nomination_id": chain.partition(":")[2]}
     assert await outsider.read_list("/history", **by_id) == []
     assert await unit.read_list("/history", **by_id) == await unit.read_list("/history", chain=chain)
-    assert read_problem(await unit.ask("/history", chain="round:x", **by_id)) == (422, "request_invalid")
+    assert read_problem(await unit.get("/history", chain="round:x", **by_id)) == (422, "request_invalid")
 
 
 async def test_a_list_is_given_in_pages_that_miss_nothing(client):
@@ -205,8 +205,8 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client):
         if not cursor or len(seen) >= len(whole):
             break
     assert seen[: len(whole)] == [(one["entry"]["chain"], one["sequence"]) for one in whole]
-    assert read_problem(await reader.ask("/history", cursor="not-one")) == (400, "cursor_invalid")
-    assert read_problem(await reader.ask("/history", limit=0)) == (422, "request_invalid")
+    assert read_problem(await reader.get("/history", cursor="not-one")) == (400, "cursor_invalid")
+    assert read_problem(await reader.get("/history", limit=0)) == (422, "request_invalid")
 
 
 async def test_scores_are_refused_by_name(client):
@@ -226,7 +226,7 @@ async def test_scores_are_refused_by_name(client):
 
 async def test_outside_a_bloc_the_year_must_have_begun(client):
     unit = await sign_in_client(client, "so-y-te")
-    body = await proposal(unit, "so-y-te", "excellent_labour_collective")
+    body = await build_proposal(unit, "so-y-te", "excellent_labour_collective")
     del body["round_id"]
     ahead = await unit.act("/nominations", body | {"year": 8999})
     assert read_problem(ahead) == (422, "year_ahead")
@@ -234,7 +234,7 @@ async def test_outside_a_bloc_the_year_must_have_begun(client):
 
 async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     unit, outsider = await sign_in_client(client, "bao-hiem"), await sign_in_client(client, "so-tai-chinh")
-    sent = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
+    sent = await unit.act("/nominations", await build_proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"
     found = await unit.read(where)
     assert found["workflow_id"] == sent.json()["chain"]
@@ -242,14 +242,14 @@ async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     assert found["run_id"]
     assert found["status"]["stage"] == "in_bloc"
     assert found["status"]["last_act"]["hash"] == sent.json()["hash"]
-    assert read_problem(await outsider.ask(where)) == (404, "unknown")
+    assert read_problem(await outsider.get(where)) == (404, "unknown")
     bloc = await unit.read(f"/rounds/{ROUND}/workflow")
     assert bloc["status"]["stage"] == "scoring"
 
 
 async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(client, monkeypatch):
     unit = await sign_in_client(client, "bao-hiem")
-    sent = await unit.act("/nominations", await proposal(unit, "bao-hiem", FLAG))
+    sent = await unit.act("/nominations", await build_proposal(unit, "bao-hiem", FLAG))
     paths = f"{sent.headers['location'].removeprefix(API)}/workflow", f"/rounds/{ROUND}/workflow"
     answers = [await unit.read(path) for path in paths]
     monkeypatch.setattr(WorkflowHandle, "query", AsyncMock(side_effect=WorkflowQueryFailedError("cannot replay")))

@@ -10,7 +10,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import store
+from tests.adapters.persistence.samples import store_nomination
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
@@ -37,15 +37,15 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
     id_, _ = meant("Vũ Thị Thuỷ")
     assert meant("Bà Vũ Thị Thủy")[0] == id_
     person = {"subject_id": id_, "subject_name": "Vũ Thị Thuỷ"}
-    store(sqlite_database, NominationStage.IN_BLOC, subject_kind=SubjectKind.INDIVIDUAL, **person)
+    store_nomination(sqlite_database, NominationStage.IN_BLOC, subject_kind=SubjectKind.INDIVIDUAL, **person)
     assert meant("VŨ THỊ THỦY") == (id_, "Vũ Thị Thuỷ")
     assert meant("Vũ Thị Thúy")[0] != id_
 
 
 def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     lan = {"subject_id": "lan", "subject_name": "Nguyễn Thị Lan"}
-    person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
-    unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
+    person = store_nomination(sqlite_database, NominationStage.IN_BLOC, **lan)
+    unit = store_nomination(sqlite_database, NominationStage.IN_BLOC, id="n-2")
     messages = [
         Wording.load().format_message("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
         for one in (person, unit)

@@ -13,7 +13,7 @@ from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
-from tests.adapters.persistence.samples import build_actor, store
+from tests.adapters.persistence.samples import build_actor, store_nomination
 from tests.api.callers import API, MERIT, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -56,7 +56,7 @@ async def test_somebody_without_a_record_gets_a_report(client_without_temporal):
 
 
 async def test_a_draft_shows_no_record_of_another_unit(client_without_temporal, sqlite_database):
-    store(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
+    store_nomination(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
     unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     for subject_id in ("nam", "ban-dan-toc"):
         refused = await unit.act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
@@ -79,13 +79,13 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     database.subject_records.declare(subject, "measure", measure, evidence, body, "d", long_ago)
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
     for reader in (unit, office):
-        assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
+        assert (await reader.get(f"/nominations/{case}/drafts/achievement_report")).is_success
     assert [who for _, who in database.user_data.list_discipline_record_readers(subject)] == ["so-noi-vu"]
     for login, url in {
         "thu-ky": f"/nominations/{case}/eligibility",
         "kiem-toan": f"/documents/{evidence.sha256}",
     }.items():
-        assert (await (await sign_in_client(anonymous_client, login)).ask(url)).is_success
+        assert (await (await sign_in_client(anonymous_client, login)).get(url)).is_success
         assert login in dict(map(reversed, database.user_data.list_discipline_record_readers(subject)))
 
 

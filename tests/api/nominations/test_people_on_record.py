@@ -20,7 +20,7 @@ async def proposal(unit: ApiClient, unit_id: str) -> Json:
 
 async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymous_client):
     unit, other = await sign_in_client(anonymous_client, "bao-hiem"), await sign_in_client(anonymous_client, "cao-dang")
-    assert read_problem(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
+    assert read_problem(await unit.get(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
@@ -42,4 +42,4 @@ async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymo
     assert {"subject", "one_reward"} <= rules
     refused = await other.act("/nominations", await proposal(other, "cao-dang"))
     assert read_problem(refused) == (404, "unknown")
-    assert read_problem(await other.ask(f"/subjects/{PERSON}")) == (404, "unknown")
+    assert read_problem(await other.get(f"/subjects/{PERSON}")) == (404, "unknown")

@@ -62,12 +62,12 @@ async def test_nobody_speaks_for_another_unit_or_reads_its_record(client_without
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
-        assert read_problem(await outsider.ask(UNIT)) == (404, "unknown"), login
-        assert read_problem(await outsider.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
+        assert read_problem(await outsider.get(UNIT)) == (404, "unknown"), login
+        assert read_problem(await outsider.get("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
 async def test_a_subject_a_fact_and_a_paper_must_be_there(standing_body):
-    assert read_problem(await standing_body.ask("/subjects/nobody")) == (404, "unknown")
+    assert read_problem(await standing_body.get("/subjects/nobody")) == (404, "unknown")
     assert read_problem(await standing_body.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
     assert read_problem(await standing_body.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
     paper = {"sha256": "ab" * 32, "size": 1, "media_type": "application/pdf"}

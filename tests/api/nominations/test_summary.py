@@ -77,6 +77,6 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
     english.cookies.clear()
 
     stranger = await sign_in_client(english, "so-tai-chinh")
-    assert read_problem(await stranger.ask(f"{path}/summary")) == (404, "unknown")
+    assert read_problem(await stranger.get(f"{path}/summary")) == (404, "unknown")
     assert (await english.get(f"{API}{path}/summary")).status_code == 401
     await unit.do(f"{path}/withdrawal", {"reason": "Đã thử xong"})

@@ -20,7 +20,7 @@ from tests.factories.people_office import PeopleOffice
 from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 UNIT, WORKER = "so-y-te", {"award_id": "advanced_worker", "subject_name": "Lý Văn Giêng"}
 JUST_BEGUN = "Năm 2027 vừa bắt đầu"
@@ -30,7 +30,7 @@ JUST_BEGUN = "Năm 2027 vừa bắt đầu"
 async def january(sqlite_database, tmp_path):
     office = PeopleOffice.open(sqlite_database)
     with time_machine.travel(datetime(2027, 1, 1, 0, 10, tzinfo=HANOI).timestamp()):
-        async with visit(await build_app(sqlite_database, tmp_path)) as client:
+        async with open_http_client(await build_app(sqlite_database, tmp_path)) as client:
             yield office, client
 
 

@@ -91,7 +91,7 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
     start = (await open_page(client_without_temporal, "/proposals")).words
     assert "2026 / năm học 2025-2026" in start
     assert "Công trạng, năm học 2025-2026" in start
-    stored = samples.store(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
+    stored = samples.store_nomination(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
     listed = await open_as(client_without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
     assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
 

@@ -39,7 +39,7 @@ async def open_form(bloc, query="?missing=1"):
     return (await open_as(bloc.province.client, LEADER, f"{bloc.path}/scores{query}")).form("adopt_scores")
 
 
-async def submit(bloc, form, typed):
+async def submit_adoption_form(bloc, form, typed):
     return await bloc.province.client.post(form.action, data=form.untouched | typed)
 
 
@@ -54,15 +54,15 @@ async def read_finals(bloc):
 async def test_a_silent_units_column_is_adopted_before_and_after_the_deadline(scored, note):
     form = await wait_until(lambda: open_form(scored), lambda found: note in found.text)
     for _ in range(2):  # a double click
-        assert (await submit(scored, form, SILENT_COLUMN)).status_code == 303
+        assert (await submit_adoption_form(scored, form, SILENT_COLUMN)).status_code == 303
     assert await read_finals(scored) == {UNIT: (98, 1), LEADER: (95.5, 2), DEPUTY: (95.5, 2)}
 
 
 async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnamese_figures(scored):
-    await submit(scored, await open_form(scored), SILENT_COLUMN)
+    await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
     form = await open_form(scored, "?correct=1")
     typed = {f"points:{DEPUTY}:A": "57", f"points:{DEPUTY}:B": "39", f"reason:{DEPUTY}": "Cộng nhầm"}
-    assert (await submit(scored, form, typed)).status_code == 303
+    assert (await submit_adoption_form(scored, form, typed)).status_code == 303
     assert await read_finals(scored) == {UNIT: (98, 1), DEPUTY: (96, 2), LEADER: (95.5, 3)}
     await scored.propose(UNIT, MERIT)
     await scored.open_ballot()
@@ -75,40 +75,46 @@ async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnames
 async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_it_is_adopted(scored):
     form = await open_form(scored)
     await send_sheet(scored, DEPUTY, first="60")
-    refused = await submit(scored, form, SILENT_COLUMN)
+    refused = await submit_adoption_form(scored, form, SILENT_COLUMN)
     assert (refused.status_code, await read_finals(scored)) == (422, {})
     page = read_page(refused.text)
     assert MOVED in page.words
-    assert (await submit(scored, page.form("adopt_scores"), {})).status_code == 303
+    assert (await submit_adoption_form(scored, page.form("adopt_scores"), {})).status_code == 303
     assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
 
 
 async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(scored):
-    assert (await submit(scored, await open_form(scored), SILENT_COLUMN | {"review": "keep"})).status_code == 303
+    assert (
+        await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN | {"review": "keep"})
+    ).status_code == 303
     await send_sheet(scored, DEPUTY, first="60")
     draft_link = f"{scored.path}/scores#adopt_scores"
     assert draft_link in (await open_page(scored.province.client, "/tasks")).links
     page = await open_page(scored.province.client, f"{scored.path}/scores")
     assert MOVED in page.words
-    assert (await submit(scored, page.form("adopt_scores"), {})).status_code == 303
+    assert (await submit_adoption_form(scored, page.form("adopt_scores"), {})).status_code == 303
     assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
     assert draft_link not in (await open_page(scored.province.client, "/tasks")).links
 
 
 async def test_after_an_undo_the_grid_has_what_the_adoption_had(scored):
     typed = SILENT_COLUMN | {f"points:{DEPUTY}:A": "57", f"reason:{DEPUTY}": "Cộng nhầm", "remark": "Nhất trí"}
-    await submit(scored, await open_form(scored), typed)
+    await submit_adoption_form(scored, await open_form(scored), typed)
     await scored.do("taking-back", {})
     page = await open_page(scored.province.client, f"{scored.path}/scores")
     assert MOVED not in page.words
     assert {name: page.form("adopt_scores").untouched[name][0] for name in typed} == typed
-    assert (await submit(scored, page.form("adopt_scores"), {f"points:{UNIT}:A": "50"})).status_code == 303
+    assert (
+        await submit_adoption_form(scored, page.form("adopt_scores"), {f"points:{UNIT}:A": "50"})
+    ).status_code == 303
     assert await read_finals(scored) == {DEPUTY: (97, 1), LEADER: (95.5, 2), UNIT: (89, 3)}
 
 
 async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_has_a_result(scored):
-    await submit(scored, await open_form(scored), SILENT_COLUMN)
-    await submit(scored, await open_form(scored, "?correct=1"), {f"points:{DEPUTY}:A": "57", "review": "keep"})
+    await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
+    await submit_adoption_form(
+        scored, await open_form(scored, "?correct=1"), {f"points:{DEPUTY}:A": "57", "review": "keep"}
+    )
     home, link = await open_page(scored.province.client, "/tasks"), f"{scored.path}/scores?correct=1#adopt_scores"
     assert (link in home.links, "Sửa điểm" in home.words, "Chốt điểm" in home.words) == (True, True, False)
     await scored.propose(UNIT, MERIT)
@@ -121,7 +127,7 @@ async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_h
     ("url", "words"), [("{round}/scores", "Hội nghị chấm"), ("/notices", "đơn vị 98 điểm. Lý do: Hội nghị chấm")]
 )
 async def test_a_silent_unit_reads_why_it_got_its_score(scored, url, words):
-    await submit(scored, await open_form(scored), SILENT_COLUMN)
+    await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
     assert words in (await open_as(scored.province.client, UNIT, url.format(round=scored.path))).words
 
 
@@ -181,9 +187,9 @@ async def test_the_leader_opens_overdue_scoring_before_registering(own_province)
 
 async def test_a_correction_keeps_the_reason_of_the_conference(scored):
     cut = {f"points:{DEPUTY}:A": "37", f"reason:{DEPUTY}": "Giải ngân chậm"}
-    await submit(scored, await open_form(scored), SILENT_COLUMN | cut)
+    await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN | cut)
     slip = {f"points:{DEPUTY}:A": "47", f"reason:{DEPUTY}": "Gõ nhầm"}
-    await submit(scored, await open_form(scored, "?correct=1"), slip)
+    await submit_adoption_form(scored, await open_form(scored, "?correct=1"), slip)
     assert "Giải ngân chậm; Gõ nhầm" in (await open_page(scored.province.client, f"{scored.path}/scores")).words
     await scored.propose(UNIT, MERIT)
     await scored.open_ballot()
@@ -194,10 +200,10 @@ async def test_a_correction_keeps_the_reason_of_the_conference(scored):
 
 
 async def test_a_refused_form_is_kept_as_the_draft_and_shown_on_the_big_screen(scored):
-    refused = await submit(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57.25"})
+    refused = await submit_adoption_form(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57.25"})
     assert refused.status_code == 422
     assert (await open_form(scored)).untouched[f"points:{DEPUTY}:A"] == ["57.25"]
-    await submit(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57"})
+    await submit_adoption_form(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57"})
     wall = await open_page(scored.province.client, f"{scored.path}/scores?wall=1")
     assert "chưa được thông qua" in wall.words
     assert ("55,5 57" in wall.words, "Tổng thông qua 97" in wall.words) == (True, True)

@@ -164,7 +164,7 @@ async def test_verify_accepts_what_a_successor_did_before_the_merger_was_taken_b
     successor = await own_province.sign_in("so-tu-phap")
     await do_with_retries(successor, f"/nominations/{case['id']}/withdrawal", {"reason": "Không đề nghị nữa"})
     await own_province.office.do("/units/so-y-te/taking-back", {"reason": "Ghi nhầm"})
-    assert (await successor.ask(f"/nominations/{case['id']}")).status_code == 404
+    assert (await successor.get(f"/nominations/{case['id']}")).status_code == 404
     assert list_violations(own_province, Invariant.VISIBILITY) == []
 
 

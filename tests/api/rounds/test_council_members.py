@@ -14,7 +14,7 @@ from tests.api.callers import do_with_retries, format_days_ahead, read_problem
 from tests.api.nominations.stages import SECRETARY
 from tests.api.rounds.bloc import format_today, list_notice_codes
 from tests.api.rounds.council import CHAIR, MEMBERS, VICE_CHAIRS, Council
-from tests.pages.page_reading import open_page, send
+from tests.pages.page_reading import open_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -169,16 +169,16 @@ async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(c
     letter = {"member_id": LEAVER, "account_id": OUTSIDER, "number": "12/GUQ", "dated_on": format_today()}
     scan = {"paper:stand_in_appointment": ("giay-uy-quyen.pdf", build_plain_pdf(), "application/pdf")}
     assert get_name(council, OUTSIDER) in form.text
-    assert (await send(council.province.client, form, letter, scan)).status_code == 303
+    assert (await submit_form(council.province.client, form, letter, scan)).status_code == 303
     stand_in = await council.province.sign_in(OUTSIDER)
     assert await list_notice_codes(stand_in, sitting) == ["sitting_convened"]
     assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]
     paper = (await stand_in.read(f"/nominations/{here}"))["dossier"][0]["sha256"]
-    assert (await stand_in.ask(f"/documents/{paper}")).is_success
+    assert (await stand_in.get(f"/documents/{paper}")).is_success
     assert await stand_in.read_list("/history", nomination_id=here)
     assert await stand_in.read_list("/history", nomination_id=elsewhere) == []
     for hidden in (other, f"{other}/minutes", f"/nominations/{elsewhere}", "/people", "/exceptions"):
-        assert (await stand_in.ask(hidden)).is_client_error
+        assert (await stand_in.get(hidden)).is_client_error
 
     await council.open_vote(other, MEMBERS)
     await council.vote(other, [OUTSIDER], status=404)
@@ -197,7 +197,7 @@ async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(c
     for url in ("/tasks", "/sittings", "/notices", f"/nominations/{here}", *(f"{sitting}/{one}" for one in parts)):
         await open_page(client, url)
     (form,) = (one for one in (await open_page(client, f"/ballots/{ballot_id}")).forms if "/ballots/" in one.action)
-    receipt = await send(client, form, {name: "yes" for name in form.fields if here in name})
+    receipt = await submit_form(client, form, {name: "yes" for name in form.fields if here in name})
     await open_page(client, receipt.headers["location"])
     await council.wait_for_stage(sitting, "concluded")
     assert [(one["yes"], one["of"]) for one in (await stand_in.read(f"{sitting}/minutes"))["lines"]] == [(15, 15)]
@@ -209,7 +209,7 @@ async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending)
     sitting = await council.convene(ids)
     await council.record_letter(sitting, LEAVER, OUTSIDER)
     stand_in = await council.province.sign_in(OUTSIDER)
-    assert (await stand_in.ask(sitting)).is_success
+    assert (await stand_in.get(sitting)).is_success
     if ending == "member_left":
         await council.relieve(LEAVER)
     else:
@@ -220,7 +220,7 @@ async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending)
         )
         assert await list_notice_codes(stand_in, sitting) == ["stand_in_released"]
         await open_as(council.province.client, OUTSIDER, "/notices")
-    assert [(await stand_in.ask(path)).status_code for path in (sitting, f"/nominations/{ids[0]}")] == [404, 404]
+    assert [(await stand_in.get(path)).status_code for path in (sitting, f"/nominations/{ids[0]}")] == [404, 404]
 
 
 async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_another_sitting(council):
@@ -271,6 +271,6 @@ async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_si
     await council.record_letter(sitting, LEAVER, OUTSIDER)
     assert await council.list_seats(other) == MEMBERS
     await council.relieve(OUTSIDER)
-    assert (await (await council.province.sign_in(OUTSIDER)).ask(sitting)).is_success
+    assert (await (await council.province.sign_in(OUTSIDER)).get(sitting)).is_success
     await council.appoint(OUTSIDER)
     assert await council.list_seats(other) == [*MEMBERS, OUTSIDER]

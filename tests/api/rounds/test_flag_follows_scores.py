@@ -13,7 +13,7 @@ from suyton.domain.round.bloc_round import with_unit_scores
 from tests.api.callers import FLAG, MERIT, do_with_retries, format_days_ahead
 from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, UNIT, advance_nomination
 from tests.api.rounds.bloc import list_notice_codes
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.provinces.province import get_id
 from tests.support.papers.plain_papers import SECRET
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
 
 
-async def correct(bloc, score, *, by=STANDING_BODY, status=200):
+async def correct_score(bloc, score, *, by=STANDING_BODY, status=200):
     body = {"finals": [{"unit_id": UNIT, "score": score}], "reason": "Cộng sai"}
     return await bloc.do("adoption", body, by=by, status=status)
 
@@ -50,7 +50,7 @@ async def list_task_acts(person):
 
 async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_held(bloc, own_province):
     former = await report_first_leader(bloc)
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     assert (await read_hold(bloc, former))["cause"] == "lead_lost"
     leader, unit = await own_province.sign_in(LEADER), await own_province.sign_in(UNIT)
     assert (await list_notice_codes(leader, former))[0] == "nomination_held"
@@ -74,11 +74,11 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
 
 async def test_the_hold_of_a_former_leader_can_be_cleared_only_once_it_leads_again(bloc):
     former = await report_first_leader(bloc)
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     path = f"{former}/holds/{(await read_hold(bloc, former))['id']}/conclusion"
     clearing = {"conclusion": "no_fault", "reason": "Đã rà soát"}
     assert (await do_with_retries(bloc.office, path, clearing, 409)).json()["code"] == "not_leading"
-    await correct(bloc, 89)
+    await correct_score(bloc, 89)
     await do_with_retries(bloc.office, path, clearing, 200)
     assert (await bloc.read())["withdrawn"] == []
 
@@ -86,13 +86,13 @@ async def test_the_hold_of_a_former_leader_can_be_cleared_only_once_it_leads_aga
 async def test_a_draft_with_a_former_leader_is_not_signed_and_a_signature_settles_the_scores(bloc, own_province):
     former = await report_first_leader(bloc)
     drafted = await advance_nomination(own_province.client, get_id(former), "in_signing")
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     await read_hold(bloc, former)
     signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
     assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
-    await correct(bloc, 89)
+    await correct_score(bloc, 89)
     await do_with_retries(signer, signature, {"secret": SECRET}, 200)
-    assert (await correct(bloc, 98, status=409))["code"] == "scores_settled"
+    assert (await correct_score(bloc, 98, status=409))["code"] == "scores_settled"
 
 
 async def test_verify_reports_a_flag_that_went_to_a_unit_which_does_not_lead(bloc, own_province):
@@ -141,8 +141,8 @@ async def test_the_page_opens_the_ballot_only_on_the_candidates_that_it_showed(b
     client = own_province.client
     stale = (await open_as(client, LEADER, bloc.path)).form("open_ballot")
     await bloc.propose(UNIT, MERIT)
-    assert "Danh sách bỏ phiếu đã thay đổi" in read_page((await send(client, stale, {})).text).words
-    assert (await send(client, (await open_page(client, bloc.path)).form("open_ballot"), {})).status_code == 303
+    assert "Danh sách bỏ phiếu đã thay đổi" in read_page((await submit_form(client, stale, {})).text).words
+    assert (await submit_form(client, (await open_page(client, bloc.path)).form("open_ballot"), {})).status_code == 303
 
 
 async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(bloc, own_province):
@@ -164,7 +164,7 @@ async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(b
 
 async def test_the_invited_unit_finds_only_the_flag_on_its_form_after_the_report(bloc, own_province):
     await report_first_leader(bloc)
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     client = own_province.client
     assert f"{bloc.path}/proposal" in (await open_as(client, UNIT, "/tasks")).links
     form_url = (await client.get(f"{bloc.path}/proposal")).headers["location"]
@@ -269,12 +269,12 @@ async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
     (entered,) = (await bloc.read())["paper_counts"]
     await bloc.do(f"paper-counts/{entered['ballot_id']}/confirmation", {}, by=STANDING_BODY)
     minutes = f"{bloc.path}/papers/bloc_minutes"
-    assert (await bloc.office.ask(minutes)).json()["code"] == "not_drawn"
-    await correct(bloc, 98)
+    assert (await bloc.office.get(minutes)).json()["code"] == "not_drawn"
+    await correct_score(bloc, 98)
     await bloc.propose(UNIT, FLAG)
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    assert (await bloc.office.ask(minutes)).is_success
+    assert (await bloc.office.get(minutes)).is_success
 
 
 async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_it_leads_again(bloc, own_province):
@@ -285,18 +285,18 @@ async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_i
     )
     name = (await bloc.office.read(former))["unit_name"]
     assert name in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     await read_hold(bloc, former)
     await bloc.office.do(f"{former}/refusal", {"reason": "Không còn dẫn đầu"})
     assert name not in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
-    await correct(bloc, 89)
+    await correct_score(bloc, 89)
     for reader in (bloc.office, await own_province.sign_in(LEADER)):
         assert "leads_again" in await list_notice_codes(reader, bloc.path)
 
 
 async def test_a_fresh_ballot_that_had_to_wait_opens_with_the_same_key_after_the_report(bloc, monkeypatch):
     await report_first_leader(bloc)
-    await correct(bloc, 98)
+    await correct_score(bloc, 98)
     await bloc.propose(UNIT, FLAG)
     leader, body = await bloc.province.sign_in(LEADER), {"closes_at": format_days_ahead(1)}
     with monkeypatch.context() as meanwhile:

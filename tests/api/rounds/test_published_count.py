@@ -10,74 +10,76 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.ballot.published import PublishedCount
 from tests.api.callers import read_problem, sign_in_client
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-async def hall(database: Database, tmp_path: Path) -> OpenBallotApp:
+async def ballot_app(database: Database, tmp_path: Path) -> OpenBallotApp:
     return await start_open_ballot(database, tmp_path)
 
 
 @pytest.fixture
-def client(hall: OpenBallotApp) -> httpx.AsyncClient:
-    return visit(hall.app)
+def client(ballot_app: OpenBallotApp) -> httpx.AsyncClient:
+    return open_http_client(ballot_app.app)
 
 
-async def counted(hall: OpenBallotApp, client: httpx.AsyncClient) -> None:
+async def counted(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -> None:
     """Have three voters vote in three different ways, then count the box."""
-    for voter, choice in zip(hall.voters, Choice, strict=False):
-        paper = {one.nomination_id: choice for one in hall.ballot.slate}
-        await (await sign_in_client(client, voter)).do(f"{hall.ballot_path}/papers", {"choices": paper})
-    hall.close()
-    box = hall.database.ballot_box
-    opened = box.papers(hall.ballot.id)
+    for voter, choice in zip(ballot_app.voters, Choice, strict=False):
+        paper = {one.nomination_id: choice for one in ballot_app.ballot.slate}
+        await (await sign_in_client(client, voter)).do(f"{ballot_app.ballot_path}/papers", {"choices": paper})
+    ballot_app.close()
+    box = ballot_app.database.ballot_box
+    opened = box.papers(ballot_app.ballot.id)
     votes = [paper.choices for paper in opened.papers]
-    tally = tally_ballot(hall.ballot, votes)
-    published = PublishedCount(hall.ballot, opened.sealed, opened.papers, (), (), tally)
-    box.record_count(published, "count", hall.ballot.closes_at)
+    tally = tally_ballot(ballot_app.ballot, votes)
+    published = PublishedCount(ballot_app.ballot, opened.sealed, opened.papers, (), (), tally)
+    box.record_count(published, "count", ballot_app.ballot.closes_at)
 
 
-async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(hall, client):
-    await counted(hall, client)
-    reader = await sign_in_client(client, hall.voters[5])
-    answer = await reader.ask(f"{hall.ballot_path}/count")
+async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(ballot_app, client):
+    await counted(ballot_app, client)
+    reader = await sign_in_client(client, ballot_app.voters[5])
+    answer = await reader.get(f"{ballot_app.ballot_path}/count")
     assert answer.status_code == 200
     assert answer.headers["content-type"] == "application/json"
-    assert f"{hall.ballot.id}.count.json" in answer.headers["content-disposition"]
+    assert f"{ballot_app.ballot.id}.count.json" in answer.headers["content-disposition"]
     etag = answer.headers["etag"]
     assert etag == f'"{count_file.hash_count_text(answer.text)}"'
-    entry = hall.database.case_queries.list_chain_entries(f"ballot:{hall.ballot.id}")[-1].entry
+    entry = ballot_app.database.case_queries.list_chain_entries(f"ballot:{ballot_app.ballot.id}")[-1].entry
     assert entry.facts["published"] == etag.strip('"')
-    assert count_file.parse_count_bytes(answer.content) == hall.database.ballot_box.published(hall.ballot.id)
+    assert count_file.parse_count_bytes(answer.content) == ballot_app.database.ballot_box.published(
+        ballot_app.ballot.id
+    )
     again = await client.get(answer.url, headers=reader.headers | {"If-None-Match": etag})
     assert (again.status_code, again.content, again.headers["etag"]) == (304, b"", etag)
 
 
-async def test_every_receipt_is_in_the_published_list_and_every_hash_is_a_receipt(hall, client):
-    await counted(hall, client)
+async def test_every_receipt_is_in_the_published_list_and_every_hash_is_a_receipt(ballot_app, client):
+    await counted(ballot_app, client)
     held = []
-    for voter in hall.voters:
+    for voter in ballot_app.voters:
         caller = await sign_in_client(client, voter)
         held += await caller.read_list("/receipts")
-    paper_hashes = (await caller.read(f"{hall.ballot_path}/count"))["sealed"]
+    paper_hashes = (await caller.read(f"{ballot_app.ballot_path}/count"))["sealed"]
     assert sorted(one["paper"] for one in held) == paper_hashes
     assert len(paper_hashes) == 3
 
 
-async def test_before_the_count_there_is_nothing_to_read(hall, client):
-    voter = await sign_in_client(client, hall.voters[0])
-    assert read_problem(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
-    hall.close()
-    assert read_problem(await voter.ask(f"{hall.ballot_path}/count")) == (409, "wrong_stage")
+async def test_before_the_count_there_is_nothing_to_read(ballot_app, client):
+    voter = await sign_in_client(client, ballot_app.voters[0])
+    assert read_problem(await voter.get(f"{ballot_app.ballot_path}/count")) == (409, "wrong_stage")
+    ballot_app.close()
+    assert read_problem(await voter.get(f"{ballot_app.ballot_path}/count")) == (409, "wrong_stage")
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
-async def test_an_outsider_learns_not_even_that_there_is_such_a_ballot(hall, client, login):
-    await counted(hall, client)
+async def test_an_outsider_learns_not_even_that_there_is_such_a_ballot(ballot_app, client, login):
+    await counted(ballot_app, client)
     outsider = await sign_in_client(client, login)
-    assert read_problem(await outsider.ask(f"{hall.ballot_path}/count")) == (404, "unknown")
-    assert read_problem(await outsider.ask("/ballots/none/count")) == (404, "unknown")
-    assert (await client.get(f"/api/v1{hall.ballot_path}/count")).status_code == 401
+    assert read_problem(await outsider.get(f"{ballot_app.ballot_path}/count")) == (404, "unknown")
+    assert read_problem(await outsider.get("/ballots/none/count")) == (404, "unknown")
+    assert (await client.get(f"/api/v1{ballot_app.ballot_path}/count")).status_code == 401

@@ -74,7 +74,7 @@ async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) 
 
 async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     where = f"/api/v1{ROUND}/self-sheets/{UNIT}/file"
-    taken = await unit.ask(f"{ROUND}/self-sheets/{UNIT}/file")
+    taken = await unit.get(f"{ROUND}/self-sheets/{UNIT}/file")
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
     workbook = load_workbook(BytesIO(taken.content))
     points, evidence = workbook.worksheets
@@ -164,4 +164,4 @@ async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
 
 async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(client):
     outsider = await sign_in_client(client, "so-y-te")
-    assert read_problem(await outsider.ask(f"{ROUND}/sheets")) == (404, "unknown")
+    assert read_problem(await outsider.get(f"{ROUND}/sheets")) == (404, "unknown")

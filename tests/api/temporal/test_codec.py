@@ -26,7 +26,7 @@ from tests.domain.sitting_cases import SECRETARY
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 
 UI = "http://temporal.test"
 SECRET = "Thiếu chữ ký"
@@ -55,7 +55,7 @@ async def site(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> 
     set_up_province(sqlite_database)
     settings = build_test_settings(tmp_path, temporal_ui_url=UI)
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
-    return visit(app)
+    return open_http_client(app)
 
 
 def payload_json(payload: Json) -> Any:

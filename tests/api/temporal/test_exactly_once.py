@@ -24,68 +24,68 @@ from tests.api.callers import (
     read_problem,
     sign_in_client,
 )
-from tests.fixtures.browser import served
-from tests.support.in_process import visit
+from tests.fixtures.browser import serve_app
+from tests.support.in_process import open_http_client
 from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
 VOTER = "so-y-te"
 
 
 @pytest.fixture
-async def hall(database: Database, tmp_path: Path) -> OpenBallotApp:
+async def ballot_app(database: Database, tmp_path: Path) -> OpenBallotApp:
     return await start_open_ballot(database, tmp_path)
 
 
 @pytest.fixture
-async def client(hall: OpenBallotApp) -> AsyncIterator[httpx.AsyncClient]:
-    async with visit(hall.app) as there:
+async def client(ballot_app: OpenBallotApp) -> AsyncIterator[httpx.AsyncClient]:
+    async with open_http_client(ballot_app.app) as there:
         yield there
 
 
-def paper(hall: OpenBallotApp, choice: Choice = Choice.YES) -> Json:
-    return {"choices": {one.nomination_id: choice for one in hall.ballot.slate}}
+def build_vote(ballot_app: OpenBallotApp, choice: Choice = Choice.YES) -> Json:
+    return {"choices": {one.nomination_id: choice for one in ballot_app.ballot.slate}}
 
 
-async def own(voter: ApiClient, hall: OpenBallotApp) -> list[Json]:
+async def own(voter: ApiClient, ballot_app: OpenBallotApp) -> list[Json]:
     """The voter's receipts as they can fetch them at any time."""
-    return await voter.read_list("/receipts", ballot_id=hall.ballot.id)
+    return await voter.read_list("/receipts", ballot_id=ballot_app.ballot.id)
 
 
-async def test_a_paper_sent_again_is_the_same_paper(hall, client):
+async def test_a_paper_sent_again_is_the_same_paper(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
-    where = f"{hall.ballot_path}/papers"
-    first = await voter.act(where, paper(hall), key=key)
+    where = f"{ballot_app.ballot_path}/papers"
+    first = await voter.act(where, build_vote(ballot_app), key=key)
     # Also with other choices on it: what is in is in, and the receipt tells nothing of it.
-    again = await voter.act(where, paper(hall, Choice.NO), key=key)
+    again = await voter.act(where, build_vote(ballot_app, Choice.NO), key=key)
     assert (first.status_code, again.status_code) == (200, 200)
-    assert first.json() == again.json() == (await own(voter, hall))[0]
-    assert hall.check_agreement() == 1
-    (opened,) = hall.database.ballot_box.papers(hall.ballot.id).papers
+    assert first.json() == again.json() == (await own(voter, ballot_app))[0]
+    assert ballot_app.check_agreement() == 1
+    (opened,) = ballot_app.database.ballot_box.papers(ballot_app.ballot.id).papers
     assert set(opened.choices.values()) == {Choice.YES}
 
 
-async def test_a_paper_sent_many_times_at_once_is_one_paper(hall, client):
+async def test_a_paper_sent_many_times_at_once_is_one_paper(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
-    sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall), key=key) for _ in range(8))
+    sending = (voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
     assert {answer.status_code for answer in answers} == {200}
     assert len({answer.text for answer in answers}) == 1
-    assert hall.check_agreement() == 1
+    assert ballot_app.check_agreement() == 1
 
 
-async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(hall, client):
+async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(ballot_app, client):
     voter = await sign_in_client(client, VOTER)
-    sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall)) for _ in range(6))
+    sending = (voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app)) for _ in range(6))
     answers = await asyncio.gather(*sending)
     (taken,) = [answer for answer in answers if answer.status_code == 200]
     assert [read_problem(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
-    assert await own(voter, hall) == [taken.json()]
-    assert hall.check_agreement() == 1
+    assert await own(voter, ballot_app) == [taken.json()]
+    assert ballot_app.check_agreement() == 1
 
 
-async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(hall, monkeypatch):
+async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(ballot_app, monkeypatch):
     committed, hung_up = asyncio.Event(), asyncio.Event()
-    acts: Acts = hall.app.state.container.acts
+    acts: Acts = ballot_app.app.state.container.acts
     cast = acts.votes.cast_vote
 
     async def answering_nobody(*paper: object) -> BallotReceipt:
@@ -94,49 +94,49 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
         await hung_up.wait()
         return receipt
 
-    async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
+    async with serve_app(ballot_app.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await sign_in_client(line, VOTER), make_unique_key()
         monkeypatch.setattr(acts.votes, "cast_vote", answering_nobody)
-        request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
+        request = _request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
         await _hang_up(site, request, after=committed)
         hung_up.set()
         monkeypatch.undo()
-        (hashed,) = hall.casts()
-        again = await voter.act(f"{hall.ballot_path}/papers", paper(hall), key=key)
+        (hashed,) = ballot_app.casts()
+        again = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
         assert again.status_code == 200
         assert again.json()["paper"] == hashed.entry.facts["paper"]
         # And for whoever no longer knows the key: refused, and the receipt is there to fetch.
-        resent = await voter.act(f"{hall.ballot_path}/papers", paper(hall))
+        resent = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         assert read_problem(resent) == (409, "already_voted")
-        assert await own(voter, hall) == [again.json()]
-    assert hall.check_agreement() == 1
+        assert await own(voter, ballot_app) == [again.json()]
+    assert ballot_app.check_agreement() == 1
 
 
-async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall):
-    async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
+async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot_app):
+    async with serve_app(ballot_app.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await sign_in_client(line, VOTER), make_unique_key()
-        request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
+        request = _request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
         sent = asyncio.Event()
         sent.set()
         await _hang_up(site, request[:-20], after=sent)
-        assert hall.casts() == []
-        await voter.do(f"{hall.ballot_path}/papers", paper(hall), key=key)
-    assert hall.check_agreement() == 1
+        assert ballot_app.casts() == []
+        await voter.do(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
+    assert ballot_app.check_agreement() == 1
 
 
-async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(hall, client):
-    voters = [await sign_in_client(client, voter) for voter in hall.voters]
+async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(ballot_app, client):
+    voters = [await sign_in_client(client, voter) for voter in ballot_app.voters]
 
     one_is_in = asyncio.Event()
 
     async def sending(voter: ApiClient) -> httpx.Response:
-        answer = await voter.act(f"{hall.ballot_path}/papers", paper(hall))
+        answer = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         one_is_in.set()
         return answer
 
     async def closing() -> int:
         await one_is_in.wait()
-        return await asyncio.to_thread(hall.close)
+        return await asyncio.to_thread(ballot_app.close)
 
     closed = asyncio.create_task(closing())
     answers = await asyncio.gather(*map(sending, voters))
@@ -144,22 +144,22 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     assert taken
     refused = [read_problem(answer) for answer in answers if answer.status_code != 200]
     assert refused == [(409, "ballot_closed")] * (len(voters) - len(taken))
-    assert hall.check_agreement() == await closed == len(taken)
-    held = [receipt for voter in voters for receipt in await own(voter, hall)]
+    assert ballot_app.check_agreement() == await closed == len(taken)
+    held = [receipt for voter in voters for receipt in await own(voter, ballot_app)]
     assert sorted(one["paper"] for one in held) == sorted(one["paper"] for one in taken)
 
 
-async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, client):
+async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(ballot_app, client):
     for expected, logins in {
         (403, "not_on_roll"): ("so-noi-vu", "chu-tich", "kiem-toan"),
         (404, "unknown"): ("quan-tri", "so-cong-thuong"),
     }.items():
         for login in logins:
             outsider = await sign_in_client(client, login)
-            answer = await outsider.act(f"{hall.ballot_path}/papers", paper(hall))
+            answer = await outsider.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
             assert read_problem(answer) == expected, login
-            assert await own(outsider, hall) == []
-    assert hall.check_agreement() == 0
+            assert await own(outsider, ballot_app) == []
+    assert ballot_app.check_agreement() == 0
 
 
 async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(

@@ -43,7 +43,7 @@ def test_the_long_id_of_an_earlier_release_is_found_so_that_nobody_is_proposed_t
     candidature = build_candidature(269)
     assert choose_attempt(sqlite_database, candidature) == candidature
     assert not sqlite_database.upgrades.has_overlong_nomination_id()
-    stored = samples.store(sqlite_database, NominationStage.IN_BLOC, id=START + candidature.subject_id)
+    stored = samples.store_nomination(sqlite_database, NominationStage.IN_BLOC, id=START + candidature.subject_id)
     chosen = choose_attempt(sqlite_database, candidature)
     assert (chosen.nomination_id, chosen.hashed_input) == (stored.id, candidature.hashed_input)
     assert sqlite_database.upgrades.has_overlong_nomination_id()

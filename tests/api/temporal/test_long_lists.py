@@ -80,7 +80,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
     assert begun_waits == []
     await wait_until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
     await assert_page_shows_progress(service, sitting)
-    assert read_problem(await unit.ask(f"{sitting}/placing")) == (404, "unknown")
+    assert read_problem(await unit.get(f"{sitting}/placing")) == (404, "unknown")
 
     seats = [one["account_id"] for one in (await secretary.read(sitting))["seats"]]
     presence = {"present": seats, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
@@ -97,7 +97,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
     await wait_until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
     await assert_page_shows_progress(service, grant)
     await send_while_held(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
-    assert read_problem(await unit.ask(f"{grant}/placing")) == (404, "unknown")
+    assert read_problem(await unit.get(f"{grant}/placing")) == (404, "unknown")
 
     body = {"title": "Hủy", "signer_id": "pho-chu-tich", "nomination_ids": ids, "reason": "Sai"}
     cancelling = office.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.cases.messages import Backlog
 from suyton.domain.signals import Message, NominationWithdrawn
 
 
-class Post:
+class RelayOverFakeDatabase:
     """A relay over a fake database. ``counts`` is each sender's backlog; sender ``x`` writes to the case ``to-x``."""
 
     def __init__(self, **counts):
@@ -31,13 +31,13 @@ class Post:
 
 
 async def test_the_wait_doubles_while_nothing_is_taken():
-    post = Post(stuck=1)
+    post = RelayOverFakeDatabase(stuck=1)
     assert [number for number in range(20) if await post.run_pass()] == [2, 4, 8, 16]
     assert post.repairs.restart_if_lost.await_count == 3
 
 
 async def test_a_list_that_is_still_signalling_is_left_alone():
-    post = Post(moving=400, stuck=400)
+    post = RelayOverFakeDatabase(moving=400, stuck=400)
     signalled = []
     for _ in range(1 + FIRST_WAIT_PASSES):  # the first pass only notes each backlog
         post.counts["moving"] -= 1
@@ -46,7 +46,7 @@ async def test_a_list_that_is_still_signalling_is_left_alone():
 
 
 async def test_an_outage_does_not_lengthen_the_wait():
-    post = Post(stuck=1)
+    post = RelayOverFakeDatabase(stuck=1)
     for _ in range(16):
         await post.run_pass()
     post.repairs.deliver.side_effect = ConnectionError

@@ -5,7 +5,7 @@ import pytest
 from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import format_days_ahead, make_unique_key, read_problem, sign_in_client
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -16,7 +16,7 @@ OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5
 async def test_queries_are_answered_and_acts_must_be_retried_later(client_without_temporal):
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
-        assert (await leader.ask(path)).status_code == 200, path
+        assert (await leader.get(path)).status_code == 200, path
     answer = await leader.act("/rounds", OPENING)
     assert read_problem(answer) == (503, "engine_away")
     assert int(answer.headers["retry-after"]) > 0
@@ -31,7 +31,7 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
     app = await build_app(service.database, tmp_path)
     opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": format_days_ahead(5)}
     key = make_unique_key()
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         leader = await sign_in_client(client, "so-tai-chinh")
         assert read_problem(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
         back = await sign_in_client(anonymous_client, "so-tai-chinh")
@@ -48,7 +48,7 @@ async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_ha
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))
     app = await build_app(service.database, tmp_path)
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         leader, back = await sign_in_client(client, units[0]), await sign_in_client(anonymous_client, units[0])
         await back.do("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{build_round_id('kinh-te', YEAR)}/scoring-extension"

@@ -6,16 +6,16 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
-from tests.domain.cases import award_rule, build_nomination, build_round, build_rulebook, sitting
+from tests.domain.cases import build_award_rule, build_nomination, build_round, build_rulebook, build_sitting
 
 ROUND = build_round(RoundStage.COUNTED)
-SITTING = sitting(SittingStage.CONCLUDED)
-RULES = build_rulebook(award_rule())
+SITTING = build_sitting(SittingStage.CONCLUDED)
+RULES = build_rulebook(build_award_rule())
 S = NominationStage
 LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
 ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 
 
-def of_one(result: LineResult) -> Tally:
+def build_one_line_tally(result: LineResult) -> Tally:
     line = TallyLine(build_nomination().id, "A", build_nomination().award_id, 2, 1, 0, 2, result)
     return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))

@@ -7,10 +7,10 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import EnterPaperCount
-from tests.domain.cases import NOW, apply_request, build_actor, build_document, sitting
+from tests.domain.cases import NOW, apply_request, build_actor, build_document, build_sitting
 
 SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDING_OFFICER)
-CONVENED = sitting(SittingStage.CONVENED)
+CONVENED = build_sitting(SittingStage.CONVENED)
 ITEM = CONVENED.agenda[0].nomination_id
 CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
 PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])

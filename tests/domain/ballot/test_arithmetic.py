@@ -5,14 +5,14 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import LineResult, tally_ballot
 from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate, tally_of
 
 SLATE = (candidate("a", FLAG), *(candidate(name, MERIT) for name in "bcd"))
 RULES = {
     FLAG: build_ballot_rule(Ratio(4, 5), Ratio(2, 3)),
     MERIT: build_ballot_rule(Ratio(1, 2, more_than=True), Ratio(1, 2), quota=2),
 }
-BOX = ballot(SLATE, electorate=15, rules=RULES)
+BOX = build_ballot(SLATE, electorate=15, rules=RULES)
 
 
 def worked_out(cast: int, *votes: int) -> Arithmetic:
@@ -29,7 +29,7 @@ def test_each_line_names_its_share_its_base_and_what_both_come_to():
 
 def test_the_quorum_shown_is_the_strictest_on_the_slate():
     assert worked_out(12, 0, 0, 0, 0).quorum_share == "2/3"
-    empty = ballot((), electorate=15, rules=RULES)
+    empty = build_ballot((), electorate=15, rules=RULES)
     assert explain_tally_arithmetic(empty, tally_ballot(empty, [{}])).quorum_share == ""
 
 

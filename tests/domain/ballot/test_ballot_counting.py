@@ -11,8 +11,8 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate, tally_of
-from tests.domain.tied_cases import results
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.tied_cases import list_results
 
 SHARES = (Ratio(4, 5), Ratio(9, 10), Ratio(2, 3), Ratio(1, 2), Ratio(0, 1), Ratio(1, 1))
 
@@ -55,7 +55,7 @@ def test_a_share_outside_nought_to_one_is_no_ratio(above, below):
 
 
 def count_one_candidate(rule: BallotRule, *, yes: int, no: int, electorate: int) -> LineResult:
-    box = ballot((candidate(),), electorate=electorate, rules={FLAG: rule})
+    box = build_ballot((candidate(),), electorate=electorate, rules={FLAG: rule})
     return tally_of(box, yes + no, [yes]).lines[0].result
 
 
@@ -90,7 +90,7 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
     slate = (candidate(),)
     rules = {FLAG: build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
-    council = ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
+    council = build_ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
     by_papers = replace(council, quorum_by_votes=True)
     assert tally_of(by_papers, 8, [8]).lines[0].result is LineResult.CARRIED
     assert tally_of(by_papers, 7, [7]).lines[0].result is LineResult.QUORUM_MISSED
@@ -100,20 +100,20 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
     strict, lenient = build_ballot_rule(quorum=Ratio(1, 1)), build_ballot_rule(quorum=Ratio(1, 2))
-    left = ballot((candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
+    left = build_ballot((candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
     tally = tally_of(left, 6, [6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
 
 def test_an_empty_slate_counts_to_nothing():
-    tally = tally_ballot(ballot((), electorate=4, rules={FLAG: build_ballot_rule()}), [{}, {}])
+    tally = tally_ballot(build_ballot((), electorate=4, rules={FLAG: build_ballot_rule()}), [{}, {}])
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
 
 def three(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
     slate = tuple(candidate(name, MERIT) for name in ("a", "b", "c"))
     rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota)}
-    return results(tally_of(ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
+    return list_results(tally_of(build_ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
 
 
 def test_over_the_quota_the_highest_votes_go_forward():
@@ -170,7 +170,7 @@ rules_drawn = st.fixed_dictionaries(
 @given(votes(), rules_drawn)
 def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
     slate, electorate, papers = vote
-    tally = tally_ballot(ballot(slate, electorate=electorate, rules=rules), papers)
+    tally = tally_ballot(build_ballot(slate, electorate=electorate, rules=rules), papers)
     turnout = Fraction(len(papers), electorate)
     enough = all(turnout >= fraction_of(rules[item.award_id].quorum) for item in slate)
     by_name = {line.nomination_id: line for line in tally.lines}
@@ -193,7 +193,7 @@ def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))
 def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler):
     slate, electorate, papers = vote
-    box = ballot(slate, electorate=electorate, rules=rules)
+    box = build_ballot(slate, electorate=electorate, rules=rules)
     mixed = list(papers)
     shuffler.shuffle(mixed)
     assert tally_ballot(box, mixed) == tally_ballot(box, papers)
@@ -203,7 +203,7 @@ def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler
 @given(votes(), rules_drawn)
 def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_one_cut(vote, rules):
     slate, electorate, papers = vote
-    tally = tally_ballot(ballot(slate, electorate=electorate, rules=rules), papers)
+    tally = tally_ballot(build_ballot(slate, electorate=electorate, rules=rules), papers)
     for award_id, rule in rules.items():
         lines = [line for line in tally.lines if line.award_id == award_id]
         carried = [line for line in lines if line.result is LineResult.CARRIED]
@@ -221,7 +221,7 @@ def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_on
 def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     slate, electorate, papers = vote
     rules = {award: build_ballot_rule(Ratio(4, 5), Ratio(1, 2)) for award in (FLAG, MERIT)}
-    box = ballot(slate, electorate=electorate, rules=rules)
+    box = build_ballot(slate, electorate=electorate, rules=rules)
     lucky = data.draw(st.sampled_from(slate)).nomination_id
     changed: list[Choices] = list(papers)
     if changed:

@@ -25,8 +25,8 @@ from tests.domain.cases import (
     NOW,
     OTHER_UNIT,
     UNIT,
-    ballot,
     build_actor,
+    build_ballot,
     build_ballot_rule,
     candidate,
 )
@@ -36,7 +36,7 @@ A, B = (item.nomination_id for item in SLATE)
 
 
 def test_a_unit_votes_through_its_officer():
-    box = ballot(SLATE, electorate=4)
+    box = build_ballot(SLATE, electorate=4)
     assert get_voter_for_actor(box, build_actor(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
 
 
@@ -54,7 +54,7 @@ def test_a_unit_votes_through_its_officer():
 )
 def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
     with pytest.raises(NotOnRoll):
-        get_voter_for_actor(ballot(SLATE, electorate=4), stranger, NOW)
+        get_voter_for_actor(build_ballot(SLATE, electorate=4), stranger, NOW)
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
     ids=["on the roll", "no longer a member", "absent"],
 )
 def test_a_council_member_votes_in_person_while_appointed(until, account_id, may):
-    box = ballot(SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),))
+    box = build_ballot(SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),))
     actor = build_actor(Role.COUNCIL_MEMBER, COUNCIL, account_id=account_id, until=until)
     if may:
         assert get_voter_for_actor(box, actor, NOW) == Voter("m1", "Member 1")
@@ -92,7 +92,7 @@ THREE = tuple(candidate(name, MERIT) for name in "abc")
 NAMES = [item.nomination_id for item in THREE]
 
 
-def paper(rule: BallotRule, **marks: Choice) -> Choices:
+def fill_paper(rule: BallotRule, **marks: Choice) -> Choices:
     """Build a whole paper from answers that are keyed by the candidates' short names."""
     choices = {f"n.{name}.{MERIT}": choice for name, choice in marks.items()}
     return validate_ballot_paper(THREE, [AwardBallotRule(MERIT, rule)], choices)
@@ -100,49 +100,49 @@ def paper(rule: BallotRule, **marks: Choice) -> Choices:
 
 YES, NO, ABSTAIN = Choice
 CAPPED = replace(build_ballot_rule(quota=2), caps_yes=True)
-CHOSEN = replace(build_ballot_rule(quota=2), form=PaperForm.CHOOSE)
+CHOOSING_RULE = replace(build_ballot_rule(quota=2), form=PaperForm.CHOOSE)
 
 
 def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_caps_it():
     with pytest.raises(TooManyMarks) as refused:
-        paper(CAPPED, a=YES, b=YES, c=YES)
+        fill_paper(CAPPED, a=YES, b=YES, c=YES)
     assert refused.value.facts == {"award": MERIT, "most": "2", "marked": "3"}
-    assert paper(CAPPED, a=YES, b=YES, c=ABSTAIN)[NAMES[1]] is YES
-    assert list(paper(build_ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
+    assert fill_paper(CAPPED, a=YES, b=YES, c=ABSTAIN)[NAMES[1]] is YES
+    assert list(fill_paper(build_ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
 
 
 def test_a_capped_paper_must_still_answer_for_everyone():
     with pytest.raises(PaperIncomplete):
-        paper(CAPPED, a=YES, b=NO)
+        fill_paper(CAPPED, a=YES, b=NO)
 
 
 def test_whoever_is_left_unmarked_is_not_supported():
-    assert paper(CHOSEN, b=YES) == dict(zip(NAMES, (NO, YES, NO), strict=True))
-    assert paper(CHOSEN, b=YES) == paper(CHOSEN, a=NO, b=YES, c=NO)
+    assert fill_paper(CHOOSING_RULE, b=YES) == dict(zip(NAMES, (NO, YES, NO), strict=True))
+    assert fill_paper(CHOOSING_RULE, b=YES) == fill_paper(CHOOSING_RULE, a=NO, b=YES, c=NO)
 
 
 def test_a_paper_that_marks_nobody_is_valid_and_supports_nobody():
-    assert paper(CHOSEN) == dict.fromkeys(NAMES, NO)
+    assert fill_paper(CHOOSING_RULE) == dict.fromkeys(NAMES, NO)
 
 
 def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota():
     with pytest.raises(TooManyMarks) as refused:
-        paper(CHOSEN, a=YES, b=YES, c=YES)
+        fill_paper(CHOOSING_RULE, a=YES, b=YES, c=YES)
     assert refused.value.facts["most"] == "2"
-    assert paper(replace(CHOSEN, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(NAMES, YES)
+    assert fill_paper(replace(CHOOSING_RULE, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(NAMES, YES)
     with pytest.raises(TooManyMarks):
-        paper(replace(CHOSEN, choose_at_most=1), a=YES, b=YES)
+        fill_paper(replace(CHOOSING_RULE, choose_at_most=1), a=YES, b=YES)
 
 
 def test_nobody_abstains_from_a_candidate_who_is_marked_or_not():
     with pytest.raises(NotAMark) as refused:
-        paper(CHOSEN, a=YES, c=ABSTAIN)
+        fill_paper(CHOOSING_RULE, a=YES, c=ABSTAIN)
     assert refused.value.facts == {"names": "Unit c"}
 
 
 def test_each_award_of_a_slate_has_its_own_form_and_limit():
     slate = (candidate("a", FLAG), *THREE[:2])
-    rules = [AwardBallotRule(FLAG, build_ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOSEN)]
+    rules = [AwardBallotRule(FLAG, build_ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOOSING_RULE)]
     with pytest.raises(PaperIncomplete):
         validate_ballot_paper(slate, rules, {NAMES[0]: YES})
     whole = validate_ballot_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})

@@ -30,7 +30,7 @@ from suyton.domain.ballot.published import (
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
 from tests.domain.by_hand import HandRule, paper_error, results_of
-from tests.domain.cases import FLAG, MERIT, ballot, build_ballot_rule, candidate
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
 REFUSED = (errors.VoteOnOwnNomination, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)
@@ -68,7 +68,7 @@ def elections(draw: st.DrawFn) -> Election:
     units = [f"u{n:02}" for n in range(draw(st.integers(1, 12)))]
     standing = draw(st.integers(1, min(5, len(units))))
     slate = tuple(candidate(unit, draw(st.sampled_from([FLAG, MERIT]))) for unit in units[:standing])
-    box = ballot(
+    box = build_ballot(
         slate,
         electorate=len(units),
         rules={award: draw(rules()) for award in (FLAG, MERIT)},
@@ -187,7 +187,9 @@ def tied_elections(draw: st.DrawFn) -> Election:
         second_ballots=draw(st.integers(1, 2)),
         recusal=draw(st.sampled_from(Recusal)),
     )
-    box = ballot(slate, electorate=len(units), rules={MERIT: rule}, roll=tuple(Voter(unit, unit) for unit in units))
+    box = build_ballot(
+        slate, electorate=len(units), rules={MERIT: rule}, roll=tuple(Voter(unit, unit) for unit in units)
+    )
     first_is_ahead = draw(st.booleans())
 
     def wish(place: int, voter: Voter) -> Choices:

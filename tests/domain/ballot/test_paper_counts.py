@@ -22,7 +22,7 @@ from tests.domain.cases import (
     apply_request,
     build_nomination,
     build_rulebook,
-    sitting,
+    build_sitting,
 )
 
 CONFIRMED = apply_request(ENTERED, ConfirmPaperCount(OFFICE, ENTERED.paper_counts[0].ballot_id)).state
@@ -90,7 +90,7 @@ def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
 
 def test_a_count_from_paper_does_not_replace_a_vote_that_is_open_here():
     with pytest.raises(errors.WrongStage):
-        apply_request(sitting(SittingStage.VOTING), ENTRY)
+        apply_request(build_sitting(SittingStage.VOTING), ENTRY)
 
 
 def test_a_result_of_a_vote_held_here_cannot_be_annulled():

@@ -22,7 +22,7 @@ TRUE = published()
 YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
 
 
-def fails(count: PublishedCount) -> set[str]:
+def list_recount_faults(count: PublishedCount) -> set[str]:
     """What does not hold: the codes of findings, and candidates whose line differs."""
     found = verify_published_count(count)
     wrong = {one.code for one in found.findings if not one.holds}
@@ -40,7 +40,7 @@ def in_tally(**changed: Any) -> PublishedCount:
 
 
 def test_a_true_count_holds_in_every_part():
-    assert fails(TRUE) == set()
+    assert list_recount_faults(TRUE) == set()
     assert [line.counted for line in verify_published_count(TRUE).lines] == list(TRUE.tally.lines)
 
 
@@ -75,7 +75,7 @@ ALTERED: list[tuple[set[str], PublishedCount]] = [
 
 @pytest.mark.parametrize(("wrong", "altered"), ALTERED)
 def test_what_was_altered_is_named(wrong, altered):
-    assert fails(altered) == wrong
+    assert list_recount_faults(altered) == wrong
 
 
 def test_a_count_that_cannot_be_made_is_not_made():
@@ -89,9 +89,9 @@ def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll():
         for paper, voter in zip(TRUE.papers, TRUE.ballot.roll, strict=False)
     )
     held = replace(in_ballot(secret=False), papers=named)
-    assert fails(held) == set()
+    assert list_recount_faults(held) == set()
     twice = (named[1], *named[1:])
-    assert fails(replace(held, papers=twice)) == {"names_open"}
+    assert list_recount_faults(replace(held, papers=twice)) == {"names_open"}
 
 
 def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
@@ -115,7 +115,7 @@ def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
 def test_who_does_not_vote_on_themselves_leaves_a_count_that_holds(how):
     for secret in (True, False):
         held = with_recusal(how, secret=secret)
-        assert fails(held) == set()
+        assert list_recount_faults(held) == set()
         assert bool(held.lines) is secret
         line = held.tally.line(HEALTH)
         assert (line.yes, line.recused, line.needed) == (9, 1, 8)
@@ -126,16 +126,16 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole():
     first, second = held.lines
     whole = with_recusal(Recusal.STAYS, secret=False)
     nameless = tuple(PublishedBallotPaper(paper.choices) for paper in whole.papers)
-    assert "cut" in fails(replace(held, lines=(), papers=nameless[2:]))
-    assert "cut" in fails(replace(held, papers=nameless[2:]))
-    assert "cut" in fails(replace(held, lines=(first,)))
-    assert "cut" in fails(replace(held, lines=(first, replace(second, nomination_id="x"))))
+    assert "cut" in list_recount_faults(replace(held, lines=(), papers=nameless[2:]))
+    assert "cut" in list_recount_faults(replace(held, papers=nameless[2:]))
+    assert "cut" in list_recount_faults(replace(held, lines=(first,)))
+    assert "cut" in list_recount_faults(replace(held, lines=(first, replace(second, nomination_id="x"))))
     mixed = replace(first, choices=(Choice.YES, Choice.NO, *first.choices[2:]))
-    assert "cut" in fails(replace(held, lines=(mixed, second)))
+    assert "cut" in list_recount_faults(replace(held, lines=(mixed, second)))
     needless = replace(held.ballot, rules=TRUE.ballot.rules)
-    assert "cut" in fails(replace(held, ballot=needless))
+    assert "cut" in list_recount_faults(replace(held, ballot=needless))
     fewer = replace(first, choices=first.choices[2:])
-    assert fails(replace(held, lines=(fewer, second))) == {"line_lengths", HEALTH}
+    assert list_recount_faults(replace(held, lines=(fewer, second))) == {"line_lengths", HEALTH}
 
 
 def test_a_receipt_is_found_as_it_is_pasted():
@@ -148,7 +148,7 @@ def test_a_receipt_is_found_as_it_is_pasted():
 def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
     marks = "".join(letters)
     true = published(health=marks, culture=marks)
-    assert fails(true) == set()
+    assert list_recount_faults(true) == set()
     if not marks:
         return
     place = flipped.draw(st.integers(0, len(marks) - 1))
@@ -156,4 +156,4 @@ def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
     now = flipped.draw(st.sampled_from([one for one in Choice if one is not was]))
     papers = list(true.papers)
     papers[place] = PublishedBallotPaper({**papers[place].choices, HEALTH: now})
-    assert HEALTH in fails(replace(true, papers=tuple(papers)))
+    assert HEALTH in list_recount_faults(replace(true, papers=tuple(papers)))

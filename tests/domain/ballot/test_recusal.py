@@ -25,7 +25,7 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.errors import PaperIncomplete, VoteOnOwnNomination
 from suyton.domain.rules.terms import Ratio, Recusal
-from tests.domain.cases import MERIT, ballot, build_ballot_rule, candidate
+from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, candidate
 
 UNITS = tuple(f"u{n}" for n in range(5))
 SLATE = tuple(candidate(unit, MERIT) for unit in UNITS[:2])
@@ -33,9 +33,9 @@ OWN, OTHER = (item.nomination_id for item in SLATE)
 ROLL = tuple(Voter(unit, f"Unit {unit}") for unit in UNITS)
 
 
-def box(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) -> Ballot:
+def build_ballot_with_recusal(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) -> Ballot:
     rule = replace(build_ballot_rule(threshold, Ratio(1, 2)), recusal=recusal)
-    return ballot(SLATE, electorate=len(UNITS), rules={MERIT: rule}, roll=ROLL)
+    return build_ballot(SLATE, electorate=len(UNITS), rules={MERIT: rule}, roll=ROLL)
 
 
 def papers(ballot_box: Ballot, choice: Choice = Choice.YES) -> list[Choices]:
@@ -52,13 +52,13 @@ def papers(ballot_box: Ballot, choice: Choice = Choice.YES) -> list[Choices]:
 
 def test_a_unit_has_no_line_on_itself_only_where_the_pack_says_so():
     for recusal, own in ((Recusal.NONE, set()), (Recusal.STAYS, {OWN}), (Recusal.DROPS, {OWN})):
-        ballot_box = box(recusal)
+        ballot_box = build_ballot_with_recusal(recusal)
         assert list_recused_nominations(ballot_box.slate, ballot_box.rules, ROLL[0]) == own
         assert list_recused_nominations(ballot_box.slate, ballot_box.rules, ROLL[4]) == set()
 
 
 def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
-    ballot_box = box(Recusal.STAYS)
+    ballot_box = build_ballot_with_recusal(Recusal.STAYS)
     assert validate_ballot_paper(SLATE, ballot_box.rules, {OTHER: Choice.NO}, {OWN}) == {OTHER: Choice.NO}
     with pytest.raises(VoteOnOwnNomination) as refused:
         validate_ballot_paper(SLATE, ballot_box.rules, {OWN: Choice.YES, OTHER: Choice.NO}, {OWN})
@@ -76,7 +76,7 @@ def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
     ],
 )
 def test_the_pack_says_whether_n_is_without_the_unit_itself(recusal, base, needed, yes, result):
-    ballot_box = box(recusal, Ratio(9, 10))
+    ballot_box = build_ballot_with_recusal(recusal, Ratio(9, 10))
     tally = tally_ballot(ballot_box, papers(ballot_box))
     line = tally.line(OWN)
     assert (line.needed, line.yes, line.result) == (needed, yes, result)
@@ -85,7 +85,7 @@ def test_the_pack_says_whether_n_is_without_the_unit_itself(recusal, base, neede
 
 
 def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted():
-    ballot_box = box(Recusal.NONE)
+    ballot_box = build_ballot_with_recusal(Recusal.NONE)
     with pytest.raises(KeyError):
         tally_ballot(ballot_box, [{OWN: Choice.YES}])
 
@@ -111,14 +111,14 @@ def published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str
 
 def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line():
     for recusal in (Recusal.STAYS, Recusal.DROPS):
-        ballot_box = box(recusal)
+        ballot_box = build_ballot_with_recusal(recusal)
         assert published_choices(ballot_box, papers(ballot_box)) == []
-    whole = published_choices(box(Recusal.NONE), papers(box(Recusal.NONE)))
+    whole = published_choices(build_ballot_with_recusal(Recusal.NONE), papers(build_ballot_with_recusal(Recusal.NONE)))
     assert whole == [(OWN, OTHER)] * len(UNITS)
 
 
 def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together():
-    ballot_box = box(Recusal.STAYS)
+    ballot_box = build_ballot_with_recusal(Recusal.STAYS)
     cast: list[Choices] = [
         {OTHER: Choice.NO},
         {OWN: Choice.YES},
@@ -134,18 +134,18 @@ def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together()
 
 
 def test_an_open_ballot_names_its_voters_and_is_published_whole():
-    ballot_box = replace(box(Recusal.STAYS), secret=False)
+    ballot_box = replace(build_ballot_with_recusal(Recusal.STAYS), secret=False)
     assert len(published_choices(ballot_box, papers(ballot_box))) == len(UNITS)
 
 
 def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again():
-    ballot_box = box(Recusal.STAYS)
+    ballot_box = build_ballot_with_recusal(Recusal.STAYS)
     left = replace(ballot_box, slate=SLATE[1:], roll=ROLL[2:])
     assert len(published_choices(left, [{OTHER: Choice.YES}] * 3)) == 3
 
 
 def test_a_line_that_was_tampered_with_is_found():
-    ballot_box = box(Recusal.STAYS)
+    ballot_box = build_ballot_with_recusal(Recusal.STAYS)
     published = publish(ballot_box, papers(ballot_box))
     first, second = published.lines
     turned = replace(first, choices=(Choice.NO, *first.choices[1:]))

@@ -25,16 +25,27 @@ from tests.domain.cases import (
     MERIT,
     NOW,
     apply_request,
-    award_rule,
-    ballot,
     build_act,
     build_actor,
+    build_award_rule,
+    build_ballot,
     build_round,
     build_rulebook,
     candidate,
     tally_of,
 )
-from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, D, first, results, rule_of, second_count
+from tests.domain.tied_cases import (
+    ELECTORATE,
+    SLATE,
+    A,
+    B,
+    C,
+    D,
+    build_tie_rule,
+    count_first_ballot,
+    list_results,
+    second_count,
+)
 
 LEADER = build_actor(Role.BLOC_LEADER)
 
@@ -52,28 +63,32 @@ def call_second_ballot(
 
 def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
     for tie_rule in TieRule:
-        tally = first(rule_of(1, tie_rule))
-        assert results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
-    assert results(first(rule_of(times=0)))[1] == "tie_open"
+        tally = count_first_ballot(build_tie_rule(1, tie_rule))
+        assert list_results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
+    assert list_results(count_first_ballot(build_tie_rule(times=0)))[1] == "tie_open"
 
 
 def test_only_those_tied_stand_and_for_the_places_left():
-    rule = replace(rule_of(times=2), form=PaperForm.CHOOSE, choose_at_most=2)
-    second = call_second_ballot(first(rule), rule)
+    rule = replace(build_tie_rule(times=2), form=PaperForm.CHOOSE, choose_at_most=2)
+    second = call_second_ballot(count_first_ballot(rule), rule)
     assert [one.nomination_id for one in second.slate] == [B, C]
     (line,) = second.rules
     assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
 
 
 def test_what_the_second_ballot_says_is_put_into_the_first_count():
-    whole = count_second_ballot(call_second_ballot(first(rule_of(times=1)), rule_of(times=1)), (3, 6))
-    assert results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
+    whole = count_second_ballot(
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), (3, 6)
+    )
+    assert list_results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
     assert [(line.yes, line.ballot_id) for line in whole.lines] == [(9, ""), (3, "b2"), (6, "b2"), (4, "")]
 
 
 def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
-    whole = count_second_ballot(call_second_ballot(first(rule_of(times=1)), rule_of(times=1)), (6, 7))
-    assert results(whole)[1:3] == ["over_quota", "carried"]
+    whole = count_second_ballot(
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), (6, 7)
+    )
+    assert list_results(whole)[1:3] == ["over_quota", "carried"]
 
 
 @pytest.mark.parametrize(
@@ -86,13 +101,16 @@ def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
     ],
 )
 def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, left):
-    rule = rule_of(times, tie_rule)
-    assert results(count_second_ballot(call_second_ballot(first(rule), rule), (6, 6)))[1:3] == [left, left]
+    rule = build_tie_rule(times, tie_rule)
+    assert list_results(count_second_ballot(call_second_ballot(count_first_ballot(rule), rule), (6, 6)))[1:3] == [
+        left,
+        left,
+    ]
 
 
 def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
-    rule = rule_of(times=2)
-    second = call_second_ballot(first(rule), rule)
+    rule = build_tie_rule(times=2)
+    second = call_second_ballot(count_first_ballot(rule), rule)
     third = call_second_ballot(count_second_ballot(second, (6, 6)), rule, second)
     assert (third.number, third.rules[0].rule.second_ballots) == (2, 0)
     with pytest.raises(errors.NoSecondBallot):
@@ -100,52 +118,52 @@ def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
 
 
 def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
-    rule = rule_of(times=1)
-    tied = first(rule, votes=(9, 7, 7, 7))  # A takes one of the two places; B, C and D tie for the other
+    rule = build_tie_rule(times=1)
+    tied = count_first_ballot(rule, votes=(9, 7, 7, 7))  # A takes one of the two places; B, C and D tie for the other
     second = call_second_ballot(tied, rule, withdrawn=[C])
     assert [one.nomination_id for one in second.slate] == [B, D]
     only_d = replace(second, slate=second.slate[1:])  # B withdraws before the count
-    assert results(count_second_ballot(only_d, votes=(8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
+    assert list_results(count_second_ballot(only_d, votes=(8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
 
 
 def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
     with pytest.raises(errors.NoSecondBallot):
-        call_second_ballot(first(rule_of(times=1)), rule_of(times=1), withdrawn=[C])
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1), withdrawn=[C])
     with pytest.raises(errors.NoSecondBallot):
-        call_second_ballot(first(rule_of(times=1)), rule_of(times=1), withdrawn=[A])
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1), withdrawn=[A])
     with pytest.raises(errors.NoSecondBallot):
-        call_second_ballot(first(rule_of(times=0)), rule_of(times=0))
+        call_second_ballot(count_first_ballot(build_tie_rule(times=0)), build_tie_rule(times=0))
 
 
 def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
-    rules = {FLAG: replace(rule_of(times=0), quota=1), MERIT: replace(rule_of(times=1), quota=1)}
-    box = ballot(slate, electorate=ELECTORATE, rules=rules)
+    rules = {FLAG: replace(build_tie_rule(times=0), quota=1), MERIT: replace(build_tie_rule(times=1), quota=1)}
+    box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
     second = ties.build_next_second_ballot(tied, slate, rules, None)
     assert [one.nomination_id for one in second.slate] == [B, C]
-    assert results(count_second_ballot(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
+    assert list_results(count_second_ballot(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
 
 
 # --- in a bloc ---------------------------------------------------------------------------------
 
-BOOK = build_rulebook(award_rule(MERIT, bloc=rule_of(times=1)))
+RULEBOOK = build_rulebook(build_award_rule(MERIT, bloc=build_tie_rule(times=1)))
 
 
-def tied_round() -> BlocRound:
+def build_tied_round() -> BlocRound:
     opened = replace(build_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
-    tally = first(BOOK.award(MERIT).bloc_ballot)
+    tally = count_first_ballot(RULEBOOK.award(MERIT).bloc_ballot)
     return year.record_ballot_tally(opened, tally, build_act(SYSTEM_ACTOR)).state
 
 
-def hold(round_: BlocRound) -> BlocRound:
-    return apply_request(round_, HoldSecondBallot(LEADER, NOW + DAY), BOOK).state
+def hold_second_ballot(round_: BlocRound) -> BlocRound:
+    return apply_request(round_, HoldSecondBallot(LEADER, NOW + DAY), RULEBOOK).state
 
 
 def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
-    tied = tied_round()
+    tied = build_tied_round()
     assert [task.act for task in year.list_open_tasks(tied)] == ["hold_second_ballot"]
-    held = hold(tied)
+    held = hold_second_ballot(tied)
     assert (held.stage, held.ballots_held) == (RoundStage.BALLOTING, 2)
     assert held.ballot_id.endswith(".b2")
     assert held.slate == SLATE
@@ -155,31 +173,31 @@ def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
 def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
     for role in (Role.BLOC_DEPUTY, Role.UNIT_OFFICER):
         with pytest.raises(errors.NotAuthorised):
-            apply_request(tied_round(), HoldSecondBallot(build_actor(role), NOW + DAY), BOOK)
+            apply_request(build_tied_round(), HoldSecondBallot(build_actor(role), NOW + DAY), RULEBOOK)
     with pytest.raises(errors.DeadlineInPast):
-        apply_request(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
+        apply_request(build_tied_round(), HoldSecondBallot(LEADER, NOW), RULEBOOK)
 
 
 def test_the_leader_chooses_only_once_the_second_ballot_was_held():
     with pytest.raises(errors.SecondBallotDue) as due:
-        apply_request(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
+        apply_request(build_tied_round(), BreakTie(LEADER, (B,), "better"), RULEBOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
-    held = hold(tied_round())
+    held = hold_second_ballot(build_tied_round())
     counted = second_count(held.second, held.ballot_id, (6, 6))
     still = year.record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
     with pytest.raises(errors.TieBreakWrong):
-        apply_request(still, BreakTie(LEADER, (B, C), "better"), BOOK)
-    broken = apply_request(still, BreakTie(LEADER, (B,), "better"), BOOK).state
+        apply_request(still, BreakTie(LEADER, (B, C), "better"), RULEBOOK)
+    broken = apply_request(still, BreakTie(LEADER, (B,), "better"), RULEBOOK).state
     assert broken.tally
-    assert results(broken.tally) == ["carried", "carried", "tie_lost", "below_threshold"]
+    assert list_results(broken.tally) == ["carried", "carried", "tie_lost", "below_threshold"]
 
 
 def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ballot():
-    broken = apply_request(tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), BOOK).state
+    broken = apply_request(build_tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), RULEBOOK).state
     assert broken.tally
-    assert results(broken.tally)[1:3] == ["carried", "tie_lost"]
+    assert list_results(broken.tally)[1:3] == ["carried", "tie_lost"]
 
 
 def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
@@ -189,30 +207,32 @@ def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> S
 
 
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
-    tied = tied_round()
+    tied = build_tied_round()
     for _ in range(2):
-        after = record_second_count(hold(tied), 4, (4, 0))
+        after = record_second_count(hold_second_ballot(tied), 4, (4, 0))
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
-        assert (after.state.stage, after.state.tally) == (RoundStage.TIED, tied_round().tally)
+        assert (after.state.stage, after.state.tally) == (RoundStage.TIED, build_tied_round().tally)
         assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
-        signals = dict(outcomes.list_acts_on_count(after.state, first(rule_of(times=1))))
+        signals = dict(outcomes.list_acts_on_count(after.state, count_first_ballot(build_tie_rule(times=1))))
         assert [*signals] == [B, C]
         assert {(one.act, one.outcome, one.reason) for one in signals.values()} == {
             ("note_tie", "ballot_without_quorum", "too few")
         }
         tied = after.state
-    settled = record_second_count(hold(tied), ELECTORATE, (3, 6)).state
+    settled = record_second_count(hold_second_ballot(tied), ELECTORATE, (3, 6)).state
     assert settled.stage is RoundStage.COUNTED
     assert settled.tally
-    assert results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
+    assert list_results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
 
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
-    void = year.void_undecryptable_ballot(hold(tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED))
+    void = year.void_undecryptable_ballot(
+        hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED)
+    )
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
-    (signal, _) = outcomes.list_acts_on_count(void.state, first(rule_of(times=1)))
+    (signal, _) = outcomes.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))
     assert signal[1].outcome == "ballot_uncounted"
-    before, after = hold(tied_round()).second, hold(void.state).second
+    before, after = hold_second_ballot(build_tied_round()).second, hold_second_ballot(void.state).second
     assert before
     assert after == replace(before, number=2, void_before=1)
 
@@ -220,11 +240,11 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
 def test_a_tied_round_may_be_reported_only_after_a_void_second_ballot():
     report = ReportRound(LEADER, remark="half of the units are away")
     with pytest.raises(errors.WrongStage):
-        apply_request(tied_round(), report, BOOK)
-    void = record_second_count(hold(tied_round()), 4, (4, 0)).state
-    reported = apply_request(void, report, BOOK).state
+        apply_request(build_tied_round(), report, RULEBOOK)
+    void = record_second_count(hold_second_ballot(build_tied_round()), 4, (4, 0)).state
+    reported = apply_request(void, report, RULEBOOK).state
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally
-    assert results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]
+    assert list_results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]
     signals = dict(outcomes.list_acts_on_count(reported, reported.tally))
     assert [signals[name].act for name in (A, B, C)] == ["acclaim", "not_acclaim", "not_acclaim"]

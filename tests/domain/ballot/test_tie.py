@@ -23,25 +23,25 @@ from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     MERIT,
     apply_request,
-    award_rule,
-    ballot,
     build_act,
     build_actor,
+    build_award_rule,
+    build_ballot,
     build_ballot_rule,
     build_round,
     build_rulebook,
+    build_sitting,
     candidate,
-    sitting,
     tally_of,
 )
-from tests.domain.tied_cases import ELECTORATE, results
+from tests.domain.tied_cases import ELECTORATE, list_results
 
 
 def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
     """What this many votes for each of a, b, c ... come to."""
     slate = tuple(candidate(f"u{place}", MERIT) for place in range(len(votes)))
     rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
-    box = ballot(slate, electorate=ELECTORATE, rules=rules)
+    box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     return tally_of(box, ELECTORATE, votes)
 
 
@@ -65,7 +65,7 @@ def id_of(place: int) -> str:
     ],
 )
 def test_a_tie_at_the_last_place_ends_by_the_packs_rule(votes, quota, rule, expected):
-    assert results(counted(votes, quota, rule)) == expected.split()
+    assert list_results(counted(votes, quota, rule)) == expected.split()
 
 
 @given(
@@ -88,7 +88,7 @@ def test_the_count_agrees_with_one_by_one_comparison(votes, quota, rule):
             return "carried"
         return left if better < quota else "over_quota"
 
-    assert results(counted(votes, quota, rule)) == [wanted(yes) for yes in votes]
+    assert list_results(counted(votes, quota, rule)) == [wanted(yes) for yes in votes]
 
 
 @given(st.lists(st.integers(5, 8), min_size=2, max_size=7), st.integers(1, 6), st.data())
@@ -96,7 +96,7 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
     tally = counted(votes, quota, TieRule.CASTING)
     chosen = data.draw(st.sets(st.sampled_from([line.nomination_id for line in tally.lines])))
     tied = {line.nomination_id for line in ties.list_open_ties(tally)}
-    carried = results(tally).count("carried")
+    carried = list_results(tally).count("carried")
     right = chosen <= tied and len(chosen) == (quota - carried if tied else 0)
     if not right:
         with pytest.raises(TieBreakWrong):
@@ -104,7 +104,7 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
         return
     after = ties.break_tie(tally, chosen, {MERIT: quota})
     assert not ties.list_open_ties(after)
-    assert results(after).count("carried") == min(quota, len(votes))
+    assert list_results(after).count("carried") == min(quota, len(votes))
     for line in after.lines:
         if line.nomination_id in tied:
             assert (line.result is LineResult.CARRIED) == (line.nomination_id in chosen)
@@ -119,14 +119,14 @@ def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
     with pytest.raises(TieBreakWrong):
         ties.break_tie(tally, {id_of(1), id_of(2)}, quotas, withdrawn_ids={id_of(1)})
     after = ties.break_tie(tally, {id_of(2), id_of(3)}, quotas, withdrawn_ids={id_of(1)})
-    assert results(after) == ["carried", "tie_lost", "carried", "carried"]
+    assert list_results(after) == ["carried", "tie_lost", "carried", "carried"]
 
 
 # --- in a bloc and at the council ------------------------------------------------------------------
 
 TIED = counted((8, 8), 1, TieRule.CASTING)
 ONE = build_ballot_rule(threshold=Ratio(1, 2), quota=1, tie=TieRule.CASTING)
-RULES = build_rulebook(award_rule(MERIT, bloc=ONE, council=ONE))
+RULES = build_rulebook(build_award_rule(MERIT, bloc=ONE, council=ONE))
 LEADER = build_actor(Role.BLOC_LEADER)
 
 
@@ -138,7 +138,7 @@ def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards(
     step = apply_request(open_tie, round_requests.BreakTie(LEADER, (id_of(1),), "Nổi trội hơn"), RULES)
     assert step.state.stage is RoundStage.COUNTED
     assert step.state.tally is not None
-    assert results(step.state.tally) == ["tie_lost", "carried"]
+    assert list_results(step.state.tally) == ["tie_lost", "carried"]
     assert (step.entry.tag, step.entry.reason) == ("bloc:ballot:tie_broken", "Nổi trội hơn")
     assert step.entry.facts[id_of(1)].endswith("carried")
 
@@ -148,7 +148,7 @@ def chaired(present: Sequence[int]) -> Sitting:
     posts = ("chair", "vice_chair", "member")
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
-    voting = replace(sitting(SittingStage.VOTING), seats=seats, present=there)
+    voting = replace(build_sitting(SittingStage.VOTING), seats=seats, present=there)
     return council.record_sitting_tally(voting, TIED, build_act(SYSTEM_ACTOR)).state
 
 
@@ -165,7 +165,7 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
             after = apply_request(open_tie, word, RULES).state
             assert after.stage is SittingStage.CONCLUDED
             assert after.tally is not None
-            assert results(after.tally) == ["carried", "tie_lost"]
+            assert list_results(after.tally) == ["carried", "tie_lost"]
         else:
             with pytest.raises(NotInTheChair):
                 apply_request(open_tie, word, RULES)
@@ -174,5 +174,5 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
 def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
     tally = Tally("b", 3, 3, 2, True, (line,))
-    after = council.record_sitting_tally(sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
+    after = council.record_sitting_tally(build_sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

@@ -5,10 +5,10 @@ from datetime import date
 
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.cases import build_document, decision
+from tests.domain.cases import build_decision, build_document
 
 ISSUED = replace(
-    decision(DecisionStage.ISSUED),
+    build_decision(DecisionStage.ISSUED),
     number="05/QĐ-UBND",
     dated_on=date(2024, 1, 5),
     code="7K3M9QXT24ND",
@@ -17,6 +17,6 @@ ISSUED = replace(
 FIRST, SECOND = ISSUED.recipients
 
 
-def change(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
+def build_changing_decision(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
     named = tuple(one for one in ISSUED.recipients if one.nomination_id in names)
     return replace(ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage)

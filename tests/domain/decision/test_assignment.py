@@ -11,14 +11,14 @@ from suyton.domain.decision.decision import get_signer_on_date
 from suyton.domain.decision.issue import with_paper_signer_and_capacity
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
 from suyton.wording import Wording
-from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, assignment, build_act, build_actor, decision
+from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, build_act, build_actor, build_assignment, build_decision
 
 CHAIRMAN = build_actor(Role.CHAIRMAN)
 
 
 def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
     successor = build_actor(Role.CHAIRMAN, account_id="the-new-chairman")
-    step = grant_signing_authority(assignment(), build_act(successor))
+    step = grant_signing_authority(build_assignment(), build_act(successor))
     assert step.state.chairman_id == "the-new-chairman"
     assert step.entry.facts["signer"] == step.state.signer_id
     assert (step.entry.stage_from, step.entry.stage_to) == ("new", "given")
@@ -36,9 +36,9 @@ def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
 )
 def test_nobody_else_lends_or_ends_it(actor):
     with pytest.raises(NotAuthorised):
-        grant_signing_authority(assignment(), build_act(actor))
+        grant_signing_authority(build_assignment(), build_act(actor))
     with pytest.raises(NotAuthorised):
-        revoke_assignment(assignment(), build_act(actor, "away"))
+        revoke_assignment(build_assignment(), build_act(actor, "away"))
 
 
 @pytest.mark.parametrize(
@@ -48,11 +48,11 @@ def test_nobody_else_lends_or_ends_it(actor):
 )
 def test_an_assignment_ends_after_it_begins_and_after_now(since, until):
     with pytest.raises(DeadlineInPast):
-        grant_signing_authority(assignment(since=since, until=until), build_act(CHAIRMAN))
+        grant_signing_authority(build_assignment(since=since, until=until), build_act(CHAIRMAN))
 
 
 def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again():
-    ended = revoke_assignment(assignment(), build_act(CHAIRMAN, "away")).state
+    ended = revoke_assignment(build_assignment(), build_act(CHAIRMAN, "away")).state
     assert not ended.is_live(NOW)
     assert ended.is_live(NOW - DAY)
     with pytest.raises(WrongStage):
@@ -60,7 +60,7 @@ def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again():
 
 
 def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives():
-    coming = assignment(since=NOW + DAY, until=None)
+    coming = build_assignment(since=NOW + DAY, until=None)
     ended = revoke_assignment(coming, build_act(CHAIRMAN, "away")).state
     assert not any(ended.is_live(NOW + n * DAY) for n in range(5))
 
@@ -89,10 +89,10 @@ def test_who_left_office_during_the_day_may_have_signed_on_it():
 
 
 def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_day():
-    coming = assignment(since=NOW + HOUR, until=None)
+    coming = build_assignment(since=NOW + HOUR, until=None)
     vice = get_signer_on_date(build_actor(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
-    assert with_paper_signer_and_capacity(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
+    assert with_paper_signer_and_capacity(build_decision(), vice, coming, TODAY).capacity == "for_the_chairman"
     ended = revoke_assignment(coming, build_act(CHAIRMAN, "away")).state
     with pytest.raises(NoLiveAssignment) as refusal:
-        with_paper_signer_and_capacity(decision(), vice, ended, TODAY)
+        with_paper_signer_and_capacity(build_decision(), vice, ended, TODAY)
     assert refusal_message(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")

@@ -34,11 +34,11 @@ LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
 YEARS = (BlocYear(BLOC, 2023, "a", "b", ("a", "b", "c")), BlocYear(BLOC, 2024, "b", "c", ("a", "b", "c")))
 
 
-def ended(unit_id: str, day: date, into: str = "") -> UnitHistory:
+def build_ended_unit(unit_id: str, day: date, into: str = "") -> UnitHistory:
     return UnitHistory(unit_id, unit_id, ending=UnitEnding(day, "1/QĐ", into))
 
 
-def histories(*ends: UnitHistory) -> UnitHistories:
+def build_unit_histories(*ends: UnitHistory) -> UnitHistories:
     every = {one: UnitHistory(one, one) for one in "abcd"}
     return UnitHistories(every | {one.unit_id: one for one in ends})
 
@@ -53,7 +53,7 @@ def leader_of(unit_id: str) -> Actor:
 
 
 def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_that_day():
-    units = histories(ended("a", date(2024, 1, 1), "b"))
+    units = build_unit_histories(build_ended_unit("a", date(2024, 1, 1), "b"))
     (follows,) = derive_merged_unit_roles([officer("b")], units)
     midnight = datetime(2023, 12, 31, 17, tzinfo=UTC)
     assert follows == Appointment(Role.UNIT_OFFICER, "a", midnight)
@@ -61,13 +61,15 @@ def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_t
 
 
 def test_a_chain_of_mergers_is_followed_from_its_last_day():
-    units = histories(ended("a", date(2024, 1, 1), "b"), ended("b", date(2025, 1, 1), "c"))
+    units = build_unit_histories(
+        build_ended_unit("a", date(2024, 1, 1), "b"), build_ended_unit("b", date(2025, 1, 1), "c")
+    )
     since = {one.scope_id: one.valid_from for one in derive_merged_unit_roles([officer("c")], units)}
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
 def test_what_follows_ends_with_the_appointment_it_follows_from():
-    units = histories(ended("a", date(2021, 1, 1), "b"), ended("d", date(2021, 1, 1)))
+    units = build_unit_histories(build_ended_unit("a", date(2021, 1, 1), "b"), build_ended_unit("d", date(2021, 1, 1)))
     (follows,) = derive_merged_unit_roles([officer("b", until=NOW)], units)
     assert not follows.is_live(NOW)
     assert follows.is_live(NOW - timedelta(days=1))
@@ -110,8 +112,8 @@ def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:
 
 def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():
     day = date(2025, 1, 2)
-    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, histories(), day) == make_bloc_year("c", "")
-    without = histories(ended("c", date(2025, 1, 1), "a"))
+    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, build_unit_histories(), day) == make_bloc_year("c", "")
+    without = build_unit_histories(build_ended_unit("c", date(2025, 1, 1), "a"))
     assert get_or_derive_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
     assert get_or_derive_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
     assert get_or_derive_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
@@ -120,18 +122,20 @@ def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader(
 
 def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
-    step = set_bloc_leaders_and_members(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING)
+    step = set_bloc_leaders_and_members(make_bloc_year("c", "a"), build_unit_histories(), stage, WHERE, STANDING)
     assert dict(step.entry.facts) == {"year": "2025", "leader": "c", "deputy": "a", "member_units": "a, b, c"}
     with pytest.raises(errors.LeaderIsAlsoDeputy):
-        set_bloc_leaders_and_members(make_bloc_year("c", "c"), histories(), stage, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "c"), build_unit_histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.NotAMember):
-        set_bloc_leaders_and_members(make_bloc_year("c", "d"), histories(), stage, WHERE, STANDING)
+        set_bloc_leaders_and_members(make_bloc_year("c", "d"), build_unit_histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.MemberElsewhere):
         set_bloc_leaders_and_members(
-            make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING, other_bloc_members=["b"]
+            make_bloc_year("c", "a"), build_unit_histories(), stage, WHERE, STANDING, other_bloc_members=["b"]
         )
-    merged = histories(ended("c", date(2023, 12, 1), "a"))
+    merged = build_unit_histories(build_ended_unit("c", date(2023, 12, 1), "a"))
     with pytest.raises(errors.UnitMerged):
         set_bloc_leaders_and_members(make_bloc_year("c", "a"), merged, stage, WHERE, STANDING)
     with pytest.raises(errors.WrongStage):
-        set_bloc_leaders_and_members(make_bloc_year("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)
+        set_bloc_leaders_and_members(
+            make_bloc_year("c", "a"), build_unit_histories(), BlocYearStage.BEGUN, WHERE, STANDING
+        )

@@ -5,21 +5,21 @@ from dataclasses import replace
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import CorrectedDetails, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.decision.issued_decisions import FIRST, ISSUED, SECOND, change
+from tests.domain.decision.issued_decisions import FIRST, ISSUED, SECOND, build_changing_decision
 
 DUTY = "Hoàn thành tốt nhiệm vụ"
 GRANTED = replace(ISSUED, recipients=(replace(FIRST, prize_vnd=7), replace(SECOND, prize_vnd=5)), total_vnd=12)
 
 
 def test_who_is_cancelled_has_no_certificate_and_no_money_and_the_others_keep_their_place():
-    after = apply_later_decisions(GRANTED, [change(DecisionKind.CANCEL, FIRST.nomination_id)])
+    after = apply_later_decisions(GRANTED, [build_changing_decision(DecisionKind.CANCEL, FIRST.nomination_id)])
     (left,) = after.standing
     assert (left.honoured_name, left.golden_number) == (SECOND.honoured_name, 2)
     assert after.total_vnd == 5
 
 
 def test_who_is_corrected_is_honoured_by_the_new_name_once_that_is_issued():
-    corrects = change(DecisionKind.CORRECT, SECOND.nomination_id)
+    corrects = build_changing_decision(DecisionKind.CORRECT, SECOND.nomination_id)
     corrects = replace(corrects, recipients=(replace(SECOND, corrected_name="Sở Y tế"),))
     names = [one.honoured_name for one in apply_later_decisions(GRANTED, [corrects]).standing]
     assert names == [FIRST.honoured_name, "Sở Y tế"]
@@ -32,7 +32,7 @@ def test_post_unit_and_merit_are_corrected_too_each_by_the_latest_that_says_it()
     granted = replace(GRANTED, recipients=(FIRST, person))
 
     def corrects(**said: str) -> object:
-        changed = change(DecisionKind.CORRECT, SECOND.nomination_id)
+        changed = build_changing_decision(DecisionKind.CORRECT, SECOND.nomination_id)
         return replace(changed, recipients=(replace(person, corrected=CorrectedDetails(**said)),))
 
     first, later = corrects(post="Phó phòng", merit=DUTY), corrects(post="Trưởng phòng")

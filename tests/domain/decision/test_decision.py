@@ -14,27 +14,44 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import DecisionKind, list_open_tasks, strike_nomination
 from suyton.domain.decision.procedure import DecisionStage
-from tests.domain.cases import DAY, NOW, PROVINCE, apply_request, assignment, build_act, build_actor, decision
-from tests.domain.papers import NUMBERED_FILE, PREPARED_FILE, SEALED_FILE, SIGNED_FILE, numbered, prepared, signed
+from tests.domain.cases import (
+    DAY,
+    NOW,
+    PROVINCE,
+    apply_request,
+    build_act,
+    build_actor,
+    build_assignment,
+    build_decision,
+)
+from tests.domain.papers import (
+    NUMBERED_FILE,
+    PREPARED_FILE,
+    SEALED_FILE,
+    SIGNED_FILE,
+    numbered,
+    prepare_decision,
+    sign_decision,
+)
 
 CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
 OFFICE, CLERK = build_actor(Role.STANDING_OFFICER), build_actor(Role.RECORDS_CLERK)
-BEFORE_VICE = decision(DecisionStage.IN_SIGNING)
-BEFORE_CHAIRMAN = decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
-PREPARED = prepared(BEFORE_VICE, VICE, assignment()).state
-SIGNED = signed(PREPARED, VICE, assignment()).state
+BEFORE_VICE = build_decision(DecisionStage.IN_SIGNING)
+BEFORE_CHAIRMAN = build_decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
+PREPARED = prepare_decision(BEFORE_VICE, VICE, build_assignment()).state
+SIGNED = sign_decision(PREPARED, VICE, build_assignment()).state
 UNFILLED = replace(apply_request(SIGNED, of_decision.Number(CLERK)).state, number="05/QĐ-UBND")
 NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
 
 
 def test_a_draft_names_someone():
-    assert apply_request(decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
+    assert apply_request(build_decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
     with pytest.raises(errors.NoCandidates):
-        apply_request(replace(decision(), recipients=()), of_decision.Draft(OFFICE))
+        apply_request(replace(build_decision(), recipients=()), of_decision.Draft(OFFICE))
 
 
 def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
-    step = signed(PREPARED, VICE, assignment())
+    step = sign_decision(PREPARED, VICE, build_assignment())
     after, entry = step.state, step.entry
     assert (after.stage, after.signed_at) == (DecisionStage.SIGNED, NOW)
     assert (after.capacity, after.assignment_id) == ("for_the_chairman", "a-1")
@@ -43,34 +60,34 @@ def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
 
 
 def test_the_chairman_signs_in_his_own_right_and_needs_no_assignment():
-    ready = prepared(BEFORE_CHAIRMAN, CHAIRMAN, None).state
-    step = signed(ready, CHAIRMAN, None)
+    ready = prepare_decision(BEFORE_CHAIRMAN, CHAIRMAN, None).state
+    step = sign_decision(ready, CHAIRMAN, None)
     assert (step.state.capacity, step.state.assignment_id) == ("chairman", "")
     assert (step.entry.role, step.entry.on_behalf_of) == ("chairman", PROVINCE)
 
 
 DEAD: dict[str, Assignment | None] = {
     "none": None,
-    "expired": assignment(since=NOW - 9 * DAY, until=NOW),
-    "not yet begun": assignment(since=NOW + DAY, until=None),
-    "to another vice-chairman": assignment(signer_id="vice_chairman@elsewhere"),
-    "in another province": assignment(province_id="thai-nguyen"),
-    "revoked": replace(assignment(), valid_to=NOW - DAY),
+    "expired": build_assignment(since=NOW - 9 * DAY, until=NOW),
+    "not yet begun": build_assignment(since=NOW + DAY, until=None),
+    "to another vice-chairman": build_assignment(signer_id="vice_chairman@elsewhere"),
+    "in another province": build_assignment(province_id="thai-nguyen"),
+    "revoked": replace(build_assignment(), valid_to=NOW - DAY),
 }
 
 
 @pytest.mark.parametrize("kind", DEAD)
 def test_a_vice_chairman_without_a_live_assignment_of_his_own_signs_nothing(kind):
     with pytest.raises(errors.NoLiveAssignment):
-        signed(PREPARED, VICE, DEAD[kind])
+        sign_decision(PREPARED, VICE, DEAD[kind])
     with pytest.raises(errors.NoLiveAssignment):
-        prepared(BEFORE_VICE, VICE, DEAD[kind])
+        prepare_decision(BEFORE_VICE, VICE, DEAD[kind])
 
 
 def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman():
-    lent = assignment(signer_id=OFFICE.account_id)
+    lent = build_assignment(signer_id=OFFICE.account_id)
     with pytest.raises(errors.NotAuthorised):
-        signed(replace(PREPARED, signer_id=OFFICE.account_id), OFFICE, lent)
+        sign_decision(replace(PREPARED, signer_id=OFFICE.account_id), OFFICE, lent)
 
 
 @pytest.mark.parametrize(
@@ -84,18 +101,18 @@ def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman():
 )
 def test_an_assignment_does_not_replace_the_office(actor):
     with pytest.raises(errors.NotAuthorised):
-        signed(PREPARED, actor, assignment())
+        sign_decision(PREPARED, actor, build_assignment())
     with pytest.raises(errors.NotAuthorised):
-        prepared(BEFORE_VICE, actor, assignment())
+        prepare_decision(BEFORE_VICE, actor, build_assignment())
 
 
 def test_only_the_designated_signer_signs_a_draft():
     other = build_actor(Role.VICE_CHAIRMAN, account_id="another")
-    for actor, lent in ((other, assignment(signer_id="another")), (CHAIRMAN, None)):
+    for actor, lent in ((other, build_assignment(signer_id="another")), (CHAIRMAN, None)):
         with pytest.raises(errors.NotTheSigner):
-            prepared(BEFORE_VICE, actor, lent)
+            prepare_decision(BEFORE_VICE, actor, lent)
         with pytest.raises(errors.NotTheSigner):
-            signed(PREPARED, actor, lent)
+            sign_decision(PREPARED, actor, lent)
     with pytest.raises(errors.NotTheSigner):
         apply_request(BEFORE_VICE, of_decision.SendBack(other, "not mine"))
 
@@ -113,7 +130,7 @@ def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
     nobody = strike_nomination(one_left, "n2", build_act(SYSTEM_ACTOR, "withdrawn too")).state
     assert (nobody.stage, nobody.reason) == (DecisionStage.LAPSED, "withdrawn too")
     with pytest.raises(errors.WrongStage):
-        signed(nobody, VICE, assignment())
+        sign_decision(nobody, VICE, build_assignment())
 
 
 @pytest.mark.parametrize("stage", ["signed", "numbered", "issued"])
@@ -129,22 +146,22 @@ def test_nobody_is_struck_from_a_signed_decision(stage):
 def test_the_audit_log_names_whoever_is_printed_under_another_name():
     first, *others = BEFORE_VICE.recipients
     renamed = (replace(first, unit_name="Sở Nội vụ mới"), *others)
-    step = prepared(BEFORE_VICE, VICE, assignment(), renamed)
+    step = prepare_decision(BEFORE_VICE, VICE, build_assignment(), renamed)
     assert step.state.recipients == renamed
     assert step.entry.facts == {"sha256": PREPARED_FILE.sha256, "n1": "Sở Nội vụ mới"}
 
 
 def test_what_was_never_rendered_is_not_signed():
     with pytest.raises(errors.DocumentNotPrepared):
-        signed(BEFORE_VICE, VICE, assignment())
+        sign_decision(BEFORE_VICE, VICE, build_assignment())
     with pytest.raises(errors.DocumentNotPrepared):
-        signed(PREPARED, VICE, assignment(), None)
+        sign_decision(PREPARED, VICE, build_assignment(), None)
 
 
 def test_a_paper_rendered_for_one_capacity_is_not_signed_in_another():
     by_himself = replace(PREPARED, capacity="chairman", assignment_id="")
     with pytest.raises(errors.DocumentNotPrepared):
-        signed(by_himself, VICE, assignment())
+        sign_decision(by_himself, VICE, build_assignment())
 
 
 def test_a_changed_draft_drops_the_paper_that_was_rendered_from_it():
@@ -221,7 +238,7 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
 
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
     rules, last_friday = RulePacks.load().select_rulebook_for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
-    lasting = replace(assignment(), valid_to=None)
+    lasting = replace(build_assignment(), valid_to=None)
     after = apply_request(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), rules, last_friday).state
     (task,) = list_open_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
@@ -231,7 +248,7 @@ def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
 def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case):
     (task,) = list_open_tasks(case)
     assert (task.role, task.account_id) == (case.signer_role, case.signer_id)
-    assert list_open_tasks(decision(DecisionStage.SENT_BACK)) == ()
+    assert list_open_tasks(build_decision(DecisionStage.SENT_BACK)) == ()
 
 
 def test_a_mistyped_number_is_put_right_until_the_seal():

@@ -22,20 +22,20 @@ from tests.domain.cases import (
     NOW,
     PROVINCE,
     apply_request,
-    assignment,
-    award_rule,
     build_actor,
+    build_assignment,
+    build_award_rule,
+    build_decision,
     build_nomination,
     build_rulebook,
-    decision,
 )
-from tests.domain.papers import prepared
+from tests.domain.papers import prepare_decision
 
 CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
 OFFICE = build_actor(Role.STANDING_OFFICER)
-LAID = decision(DecisionStage.IN_SIGNING)
-HIMSELF = build_rulebook(replace(award_rule(), signed_for_by=()))
-ISSUED = replace(decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
+LAID = build_decision(DecisionStage.IN_SIGNING)
+HIMSELF = build_rulebook(replace(build_award_rule(), signed_for_by=()))
+ISSUED = replace(build_decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
 
 
 def awarded(name: str = "n1", stage: NominationStage = NominationStage.AWARDED) -> Nomination:
@@ -46,7 +46,7 @@ def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None)
     listed = [awarded(name) for name in ids]
     ground = CancellationGround.LATER_FINDING if kind is DecisionKind.CANCEL else None
     return replace(
-        decision(),
+        build_decision(),
         kind=kind,
         recipients=drafting.build_change_recipients(ISSUED, listed, names or {}),
         refers_to=ISSUED.id,
@@ -100,8 +100,8 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
     assert step.state.due_at == LAID.due_at
     with pytest.raises(errors.NotTheSigner):
-        prepared(step.state, VICE, assignment())
-    assert prepared(step.state, CHAIRMAN, None).state.capacity == "chairman"
+        prepare_decision(step.state, VICE, build_assignment())
+    assert prepare_decision(step.state, CHAIRMAN, None).state.capacity == "chairman"
 
 
 def test_a_draft_is_not_submitted_to_the_same_signer_again():

@@ -18,7 +18,7 @@ from suyton.domain.decision.issue import (
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import DocumentNotPrepared, PrizeUncertain, WageChanged
 from suyton.domain.rules.terms import AwardCategory, BaseWage, Prize, SubjectKind
-from tests.domain.cases import FLAG, SOURCE, award_rule, build_rulebook, decision
+from tests.domain.cases import FLAG, SOURCE, build_award_rule, build_decision, build_rulebook
 from tests.fixtures.province import load_rule_packs
 
 MERIT = "provincial_certificate_of_merit"
@@ -26,9 +26,9 @@ PERSON, HOUSEHOLD = SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD
 UNIT, FIRM = SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE
 PACK = load_rule_packs().select_rulebook_for_year(2026)
 WAGES = (BaseWage(date(2023, 7, 1), 1_800_000, SOURCE), BaseWage(date(2024, 7, 1), 2_340_000, SOURCE))
-PAID = replace(award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
-BOOK = replace(build_rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
-DRAFT = decision(DecisionStage.IN_SIGNING)
+PAID = replace(build_award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
+RULEBOOK = replace(build_rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
+DRAFT = build_decision(DecisionStage.IN_SIGNING)
 MIDNIGHT, AUGUST = datetime(2024, 6, 30, 17, 0, tzinfo=UTC), datetime(2024, 8, 1, tzinfo=UTC)
 
 
@@ -81,7 +81,7 @@ def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_orde
 
 def test_only_the_money_of_titles_is_compared():
     for category in AwardCategory:
-        rules = replace(BOOK, awards=(replace(PAID, category=category),))
+        rules = replace(RULEBOOK, awards=(replace(PAID, category=category),))
         assert with_calculated_prizes(DRAFT, rules, AUGUST).is_title is (category is AwardCategory.TITLE)
 
 
@@ -101,48 +101,48 @@ def test_an_order_brings_what_its_class_does_as_far_as_it_is_known(order, sum_vn
 
 
 def test_an_award_without_a_prize_for_this_kind_of_subject_carries_none():
-    assert calculate_prize(PAID, HOUSEHOLD, BOOK, date(2024, 1, 1)) == 0
+    assert calculate_prize(PAID, HOUSEHOLD, RULEBOOK, date(2024, 1, 1)) == 0
 
 
 def test_a_day_of_which_no_wage_is_known_is_refused():
     with pytest.raises(PrizeUncertain):
-        calculate_prize(PAID, UNIT, BOOK, date(2023, 6, 30))
+        calculate_prize(PAID, UNIT, RULEBOOK, date(2023, 6, 30))
 
 
 @given(on=st.dates(date(2023, 7, 1), date(2030, 1, 1)))
 def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on):
-    forth = calculate_prize(PAID, UNIT, BOOK, on)
-    assert forth == calculate_prize(PAID, UNIT, replace(BOOK, base_wages=WAGES[::-1]), on)
+    forth = calculate_prize(PAID, UNIT, RULEBOOK, on)
+    assert forth == calculate_prize(PAID, UNIT, replace(RULEBOOK, base_wages=WAGES[::-1]), on)
     assert forth == (14_400_000 if on < date(2024, 7, 1) else 18_720_000)
 
 
 def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
     one, two = DRAFT.recipients
     draft = replace(DRAFT, recipients=(one, replace(two, struck="withdrawn")))
-    after = with_calculated_prizes(draft, BOOK, MIDNIGHT)
+    after = with_calculated_prizes(draft, RULEBOOK, MIDNIGHT)
     assert [name.prize_vnd for name in after.recipients] == [18_720_000, 0]
     assert (after.total_vnd, after.fund) == (18_720_000, "Quỹ của tỉnh")
-    before = with_calculated_prizes(draft, BOOK, MIDNIGHT - timedelta(seconds=1))
+    before = with_calculated_prizes(draft, RULEBOOK, MIDNIGHT - timedelta(seconds=1))
     assert before.total_vnd == 14_400_000
 
 
 def test_what_is_signed_in_june_and_issued_in_july_is_signed_again():
-    june = with_calculated_prizes(DRAFT, BOOK, MIDNIGHT - timedelta(hours=8))
-    check_prizes_match_wage(june, BOOK, MIDNIGHT - timedelta(seconds=1))
+    june = with_calculated_prizes(DRAFT, RULEBOOK, MIDNIGHT - timedelta(hours=8))
+    check_prizes_match_wage(june, RULEBOOK, MIDNIGHT - timedelta(seconds=1))
     with pytest.raises(DocumentNotPrepared):
-        check_prizes_match_wage(june, BOOK, MIDNIGHT)
+        check_prizes_match_wage(june, RULEBOOK, MIDNIGHT)
     with pytest.raises(WageChanged):
-        check_prizes_match_wage(replace(june, stage=DecisionStage.SIGNED), BOOK, MIDNIGHT)
+        check_prizes_match_wage(replace(june, stage=DecisionStage.SIGNED), RULEBOOK, MIDNIGHT)
 
 
 @pytest.mark.parametrize("kind", [DecisionKind.FORWARD, DecisionKind.CORRECT])
 def test_a_submission_and_a_correction_carry_no_money(kind):
     draft = replace(DRAFT, kind=kind)
-    after = with_calculated_prizes(draft, BOOK, AUGUST)
+    after = with_calculated_prizes(draft, RULEBOOK, AUGUST)
     assert (after.total_vnd, after.fund) == (0, "")
 
 
 def test_a_cancellation_takes_back_what_was_granted_and_not_what_is_due_today():
     names = tuple(replace(one, prize_vnd=14_400_000) for one in DRAFT.recipients)
     draft = replace(DRAFT, kind=DecisionKind.CANCEL, recipients=names)
-    assert with_calculated_prizes(draft, BOOK, AUGUST).total_vnd == 28_800_000
+    assert with_calculated_prizes(draft, RULEBOOK, AUGUST).total_vnd == 28_800_000

@@ -11,7 +11,7 @@ from suyton.domain.decision.issue import check_may_print_certificates, may_print
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import NotAuthorised
 from tests.papers.samples import ISSUED
-from tests.support.people import person
+from tests.support.people import build_person
 
 NOW = datetime(2024, 1, 9, 3, tzinfo=UTC)
 DECISION = replace(ISSUED, stage=DecisionStage.ISSUED)
@@ -22,17 +22,17 @@ PRINTERS = {Role.STANDING_OFFICER, Role.RECORDS_CLERK, Role.CHAIRMAN}
 @pytest.mark.parametrize("role", Role)
 def test_by_office_only_who_prints_them_may_have_the_certificates(role):
     where = build_role_scopes(DECISION).get(role, DECISION.province_id)
-    actor = person("someone", (role, where))
+    actor = build_person("someone", (role, where))
     assert may_print_certificates(DECISION, actor, NOW) == (role in PRINTERS)
-    elsewhere = person("someone", (role, "elsewhere"))
+    elsewhere = build_person("someone", (role, "elsewhere"))
     with pytest.raises(NotAuthorised):
         check_may_print_certificates(DECISION, elsewhere, NOW)
 
 
 def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office():
     office = (DECISION.signer_role, DECISION.province_id)
-    assert may_print_certificates(DECISION, person(DECISION.signer_id, office), NOW)
-    assert not may_print_certificates(DECISION, person("another-vice-chairman", office), NOW)
+    assert may_print_certificates(DECISION, build_person(DECISION.signer_id, office), NOW)
+    assert not may_print_certificates(DECISION, build_person("another-vice-chairman", office), NOW)
     with pytest.raises(NotAuthorised) as refused:
-        check_may_print_certificates(DECISION, person(DECISION.signer_id), NOW)
+        check_may_print_certificates(DECISION, build_person(DECISION.signer_id), NOW)
     assert refused.value.facts["act"] == "print_certificates"

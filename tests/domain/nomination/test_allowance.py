@@ -18,7 +18,7 @@ from suyton.domain.rules.allowance import (
     select_allowances_for_unit,
 )
 from suyton.domain.rules.terms import UnitKind
-from tests.domain.cases import MERIT, award_rule, build_ballot_rule
+from tests.domain.cases import MERIT, build_award_rule, build_ballot_rule
 
 BLOC, UNIT = AllowanceScope.BLOC, AllowanceScope.UNIT
 
@@ -85,14 +85,16 @@ def test_a_unit_gets_the_general_allowances_and_those_that_name_it_most_closely(
 
 def test_a_refusing_share_of_a_bloc_lowers_its_quota_and_one_that_needs_a_reason_does_not():
     share = allowance(per=BLOC, share="30%", share_of=ShareBase.BLOC_MEMBERS, rounding=Rounding.UP)
-    rule = replace(award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=5), allowances=(share,))
+    rule = replace(build_award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=5), allowances=(share,))
     assert [rule.build_bloc_ballot_rule("vhxh", members).quota for members in (5, 10, 20)] == [2, 3, 5]
     lenient = replace(rule, allowances=(replace(share, if_exceeded=IfExceeded.REASON),))
     assert lenient.build_bloc_ballot_rule("vhxh", 5).quota == 5
 
 
 def test_a_ballots_quota_is_read_as_an_allowance():
-    rule = replace(award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=2), council_ballot=build_ballot_rule(quota=7))
+    rule = replace(
+        build_award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=2), council_ballot=build_ballot_rule(quota=7)
+    )
     assert [(one.per, one.number) for one in rule.list_allowances()] == [("bloc", 2), ("sitting", 7)]
 
 

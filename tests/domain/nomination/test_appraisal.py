@@ -24,7 +24,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure, Unproven
 from tests.domain import cases
 from tests.domain.cases import NOW
-from tests.domain.eligibility_cases import badge, build_condition, ground, rules
+from tests.domain.eligibility_cases import build_badge_rule, build_condition, ground, rules
 
 CASE = cases.build_nomination()
 GOOD = RatingLevel.GOOD.value
@@ -32,19 +32,19 @@ GROUNDS = (
     ground("by_rating", build_condition(Measure.RATING, GOOD)),
     ground("by_initiative", build_condition(Measure.INITIATIVE, "provincial")),
 )
-RULES = rules(replace(badge(grounds=GROUNDS), id=CASE.award_id))
+RULES = rules(replace(build_badge_rule(grounds=GROUNDS), id=CASE.award_id))
 EMPTY = SubjectRecord(CASE.honoured_id, CASE.subject_kind, CASE.honoured_name, CASE.unit_id)
 RATED = replace(EMPTY, ratings=(Rating(CASE.year, RatingLevel.GOOD),))
 CLOSED = replace(EMPTY, known_years=frozenset({CASE.year}))
 STRICT = replace(RULES, unproven=Unproven.REFUSE)
 
 
-def judgement(record: SubjectRecord, case: Nomination = CASE, rulebook: Rulebook = RULES) -> Judgement:
+def judge_case(record: SubjectRecord, case: Nomination = CASE, rulebook: Rulebook = RULES) -> Judgement:
     return judge_nomination_eligibility(case, Evidence(record), rulebook, NOW)
 
 
 def test_a_claim_that_the_record_proves_passes_under_either_policy():
-    proven = judgement(RATED).verdict
+    proven = judge_case(RATED).verdict
     assert proven.answer is Answer.ELIGIBLE
     for rulebook in (RULES, STRICT):
         check_eligible_to_pass_appraisal(proven, rulebook, "")
@@ -58,7 +58,7 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy():
 
 def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it():
     with pytest.raises(NotEligible) as refusal:
-        check_eligible_to_pass_appraisal(judgement(CLOSED).verdict, RULES, "Cho qua")
+        check_eligible_to_pass_appraisal(judge_case(CLOSED).verdict, RULES, "Cho qua")
     (finding,) = json.loads(refusal.value.facts["findings"])
     assert finding["code"] == "rating.not_eligible"
     assert finding["would_change"] == [f"rating:{CASE.year}"]
@@ -67,7 +67,7 @@ def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it(
 
 def test_an_undetermined_claim_passes_with_a_reason_or_not_at_all():
     """An excellent collective with an empty record used to pass without any reason."""
-    open_ = judgement(EMPTY).verdict
+    open_ = judge_case(EMPTY).verdict
     with pytest.raises(PassUnexplained, match=r"rating\.cannot_tell"):
         check_eligible_to_pass_appraisal(open_, RULES, "")
     check_eligible_to_pass_appraisal(open_, RULES, "Đã xem bản giấy")
@@ -81,7 +81,7 @@ def test_an_undetermined_claim_passes_with_a_reason_or_not_at_all():
 def test_only_the_nearest_ground_and_the_general_rules_are_mentioned():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),))
-    failing = list_decisive_findings(judgement(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
+    failing = list_decisive_findings(judge_case(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
     assert [one.ground_id for one in failing] == ["", "by_rating"]
 
 
@@ -89,9 +89,9 @@ def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(RATED, honours=(Honour("title", 2020, achievement_id="lu"),))
     for refusal_ground in (None, RefusalGround.STANDARDS):
-        outcome = choose_refusal_outcome(refusal_ground, judgement(rewarded, case))
+        outcome = choose_refusal_outcome(refusal_ground, judge_case(rewarded, case))
         assert outcome is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
-    other = choose_refusal_outcome(RefusalGround.DOSSIER, judgement(rewarded, case))
+    other = choose_refusal_outcome(RefusalGround.DOSSIER, judge_case(rewarded, case))
     assert other is Outcome.REFUSED_DOSSIER
 
 
@@ -105,9 +105,9 @@ def test_a_refusal_names_the_initiative_used_before_where_one_is_missing():
     case = replace(CASE, ground_id="by_initiative", initiatives=("sk-1",))
     used = Initiative("sk-1", "", "provincial", date(CASE.year, 2, 1), used_for="n-0")
     spent = replace(CLOSED, initiatives=(used,))
-    assert choose_refusal_outcome(None, judgement(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
+    assert choose_refusal_outcome(None, judge_case(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
     unspent = replace(CLOSED, initiatives=(replace(used, used_for=""),))
-    assert choose_refusal_outcome(None, judgement(unspent, case)) is Outcome.REFUSED
+    assert choose_refusal_outcome(None, judge_case(unspent, case)) is Outcome.REFUSED
 
 
 def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():

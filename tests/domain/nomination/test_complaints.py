@@ -38,7 +38,7 @@ ENDED = [
 ]
 
 
-def ended(stage: NominationStage) -> Nomination:
+def build_ended_nomination(stage: NominationStage) -> Nomination:
     by_decision = stage in {S.AWARDED, S.FORWARDED, S.CANCELLED}
     return replace(
         build_nomination(stage), decision_id="d-1" if by_decision else "", outcome="as it ended", reason="and why"
@@ -47,7 +47,7 @@ def ended(stage: NominationStage) -> Nomination:
 
 @pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
 def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, decider, back_at, task):
-    made = apply_request(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
+    made = apply_request(build_ended_nomination(stage), of_nomination.Complain(UNIT, "we have enough")).state
     assert (made.outcome, made.reason) == ("as it ended", "and why")
     answering = {
         who
@@ -84,7 +84,7 @@ def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
 
 
 def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
-    made = apply_request(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    made = apply_request(build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     upheld = apply_request(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
     list_act = ListAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
@@ -104,7 +104,7 @@ def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
 
 
 def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
-    made = apply_request(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    made = apply_request(build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
     of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
     for case in (cancelled, of_earlier_version):
@@ -113,7 +113,7 @@ def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
 
 
 def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry():
-    case = ended(S.AWARDED)
+    case = build_ended_nomination(S.AWARDED)
     for upheld in (True, False):
         case = apply_request(case, of_nomination.Complain(UNIT, "the name is wrong")).state
         case = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state

@@ -35,7 +35,7 @@ from suyton.domain.rules.terms import (
     Station,
 )
 from suyton.wording import LANGUAGES, Wording
-from tests.domain.cases import DAY, NOW, UNIT, award_rule, build_nomination, build_rulebook
+from tests.domain.cases import DAY, NOW, UNIT, build_award_rule, build_nomination, build_rulebook
 from tests.domain.nomination.strategies import routes
 from tests.fixtures.province import load_rule_packs
 
@@ -46,29 +46,29 @@ HOLD_RULE = Citation("Art. of holds", confirmed=True)
 CONSULTING = Limit(10, Citation("Art. of opinions", confirmed=True))
 APPRAISING = Citation("Art. of appraisal", confirmed=True)
 LAST_DAY = CutOff(3, 31, 1, Citation("Art. of the last day", confirmed=False))
-BOOK = replace(
-    build_rulebook(replace(award_rule(), cut_off=LAST_DAY)),
+RULEBOOK = replace(
+    build_rulebook(replace(build_award_rule(), cut_off=LAST_DAY)),
     general=(GeneralRule(GeneralRuleId.HOLD, HOLD_RULE),),
     limits={"consultation_limit_working_days": CONSULTING},
     appraisal_limit_working_days=Limit(20, APPRAISING),
 )
 
 
-def why(case: Nomination, left_at: NominationStage | None = None) -> Explanation:
-    return explain_case_status(case, BOOK, list_open_tasks(case), NOW, left_at)
+def explain_case(case: Nomination, left_at: NominationStage | None = None) -> Explanation:
+    return explain_case_status(case, RULEBOOK, list_open_tasks(case), NOW, left_at)
 
 
-def standings(found: Explanation) -> list[StationStatus]:
+def list_standings(found: Explanation) -> list[StationStatus]:
     return [stop.standing for stop in found.route]
 
 
-def codes(found: Explanation, *parts: str) -> list[str]:
+def list_codes(found: Explanation, *parts: str) -> list[str]:
     return [line.code for part in parts for line in getattr(found, part)]
 
 
 def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried():
-    found = why(build_nomination(S.IN_BLOC))
-    assert standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
+    found = explain_case(build_nomination(S.IN_BLOC))
+    assert list_standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
     assert [(one.act, one.role) for one in found.awaited] == [("open_ballot", Role.BLOC_LEADER)]
     vote = found.route[0].rules[1]
     assert (vote.code, dict(vote.facts)["threshold"]) == ("vote_secret", "1/2")
@@ -77,19 +77,19 @@ def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will
 
 def test_a_case_in_appraisal_says_until_when_and_by_which_article():
     case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
-    found = why(case)
-    assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    found = explain_case(case)
+    assert list_standings(found) == [DONE, HERE, TO_COME, TO_COME]
     (one,) = found.awaited
     assert (one.act, one.until, one.late) == ("pass_appraisal", NOW + DAY, False)
     assert (one.source, one.confirmed) == ("Art. of appraisal", True)
-    assert codes(found, "clocks") == ["clock_runs"]
+    assert list_codes(found, "clocks") == ["clock_runs"]
 
 
 def test_an_expired_limit_is_reported_as_expired():
     case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
-    found = why(case)
+    found = explain_case(case)
     assert found.awaited[0].late
-    assert codes(found, "clocks") == ["clock_overdue"]
+    assert list_codes(found, "clocks") == ["clock_overdue"]
 
 
 def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
@@ -100,17 +100,17 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
         due_at=NOW + DAY,
         due_because="made for a test",
     )
-    found = why(case)
-    assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    found = explain_case(case)
+    assert list_standings(found) == [DONE, HERE, TO_COME, TO_COME]
     assert dict(found.stopped[0].facts) == {"by": "standing_officer", "reason": "Thiếu xác nhận"}
     assert [(one.act, one.scope_id) for one in found.awaited] == [("resubmit", UNIT)]
-    assert codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
+    assert list_codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
 
 
 def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
     hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
     case = replace(build_nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
-    found = why(case)
+    found = explain_case(case)
     assert [(line.code, line.source) for line in found.stopped] == [("held", "Art. of holds")]
     assert [(line.code, dict(line.facts)) for line in found.clocks] == [("clock_stopped", {"days": "7"})]
     assert found.awaited[0].act == "close_hold"
@@ -119,39 +119,39 @@ def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
 def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
     consultation = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
     silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
-    found = why(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
-    assert codes(found, "stopped") == ["agency_awaited", "agency_silent"]
+    found = explain_case(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
+    assert list_codes(found, "stopped") == ["agency_awaited", "agency_silent"]
     asking = [one for one in found.awaited if one.act == "answer_consultation"]
     assert {one.source for one in asking} == {"Art. of opinions"}
 
 
 def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
     late = Lateness(NOW - DAY, NOW)
-    found = why(replace(build_nomination(S.IN_APPRAISAL), lateness=late))
+    found = explain_case(replace(build_nomination(S.IN_APPRAISAL), lateness=late))
     (line,) = found.stopped
     assert (line.code, line.source, line.confirmed) == ("late", "Art. of the last day", False)
     assert dict(line.facts)["role"] == "chairman"
     waived = replace(late, waived_by="Chủ tịch")
-    assert why(replace(build_nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
+    assert explain_case(replace(build_nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
 
 
 @pytest.mark.parametrize(("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")])
 def test_before_a_body_the_body_is_awaited(stage, expected):
-    assert [one.act for one in why(build_nomination(stage)).awaited] == [expected]
+    assert [one.act for one in explain_case(build_nomination(stage)).awaited] == [expected]
 
 
 def test_an_awarded_case_has_walked_its_whole_route():
-    found = why(replace(build_nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
-    assert set(standings(found)) == {DONE}
+    found = explain_case(replace(build_nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
+    assert set(list_standings(found)) == {DONE}
     assert found.outcome is not None
     assert (found.outcome.code, found.awaited) == ("ended_as", ())
-    assert codes(found, "dates") == ["achieved_year", "not_received", "decided"]
+    assert list_codes(found, "dates") == ["achieved_year", "not_received", "decided"]
 
 
 def test_a_refused_case_ended_where_the_audit_log_says_it_was():
-    found = why(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
+    found = explain_case(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
     ended, beyond = StationStatus.ENDED_HERE, StationStatus.NOT_REACHED
-    assert standings(found) == [DONE, DONE, ended, beyond]
+    assert list_standings(found) == [DONE, DONE, ended, beyond]
 
 
 def entry(before: str, after: str, at: datetime = NOW) -> Entry:
@@ -197,7 +197,7 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
         holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),) if held else (),
         due_at=NOW + timedelta(days=days),
     )
-    found = why(case)
+    found = explain_case(case)
     assert found.awaited or found.outcome
     assert [stop.station for stop in found.route] == list(route)
     assert all(stop.rules for stop in found.route)
@@ -225,14 +225,14 @@ def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
 
 
 def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
-    book = replace(BOOK, limits={"decision_limit_working_days": Limit(10, APPRAISING)})
+    book = replace(RULEBOOK, limits={"decision_limit_working_days": Limit(10, APPRAISING)})
     case = replace(build_nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
     last = deadline_in_working_days(NOW + DAY, 10 + book.signing_limit_working_days.value, book)
     found = forecast_decision(case, book, NOW)
     assert (found.code, dict(found.facts)) == ("decision_by", {"day": to_local_date(last).isoformat()})
     assert forecast_decision(case, book, NOW + 100 * DAY).code == "decision_by", "a late step moves the day"
     assert forecast_decision(replace(case, stage=S.IN_SIGNING), book, NOW + 100 * DAY).code == "decision_overdue"
-    assert forecast_decision(case, BOOK, NOW).code == "decision_after.draft"
+    assert forecast_decision(case, RULEBOOK, NOW).code == "decision_after.draft"
 
 
 def test_every_open_case_on_every_route_says_when_its_decision_comes_or_on_what_that_depends():
@@ -240,6 +240,6 @@ def test_every_open_case_on_every_route_says_when_its_decision_comes_or_on_what_
     for route in {one for award in awards for kind in CommendationKind for one in award.ways(kind).values()}:
         for stage in (stage for stage, stations in STATIONS_BY_STAGE.items() if stations & {*route}):
             case = replace(build_nomination(stage), route=route)
-            found = forecast_decision(case, BOOK, NOW)
+            found = forecast_decision(case, RULEBOOK, NOW)
             assert (found is None) is case.is_closed
             assert found is None or all(WORDING.has_message(one, f"explanation.{found.code}") for one in LANGUAGES)

@@ -27,7 +27,7 @@ from tests.factories.blanks import MERIT
 
 OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 RULES = replace(
-    cases.build_rulebook(replace(cases.award_rule(MERIT), publication=5)),
+    cases.build_rulebook(replace(cases.build_award_rule(MERIT), publication=5)),
     limits={f"{name}_limit_working_days": Limit(10, SOURCE) for name in ("council", "decision", "consultation")},
 )
 DOSSIER = (build_document("submission_letter"), build_document("achievement_report"))
@@ -35,13 +35,13 @@ DRAFT = replace(build_nomination(), award_id=MERIT, round_id="", route=(Station.
 WEEK_LATER, MONTH_LATER = NOW + 7 * DAY, NOW + 30 * DAY
 
 
-def do(case, *acts, at=NOW):
+def apply_requests(case, *acts, at=NOW):
     for request in acts:
         case = cases.apply_request(case, request, RULES, at).state
     return case
 
 
-def receive(case, addressed_acts, at=NOW):
+def receive_signal(case, addressed_acts, at=NOW):
     ((_, message),) = addressed_acts
     return record_act_from_other_case(case, message, Act(message.key, SYSTEM_ACTOR, at, message.reason), RULES).state
 
@@ -49,48 +49,54 @@ def receive(case, addressed_acts, at=NOW):
 def appraise(*route, at=NOW):
     """Pass a dossier whose route has these stations after the appraisal."""
     case = replace(DRAFT, stage=Stage.IN_APPRAISAL, route=(Station.APPRAISAL, *route))
-    return do(case, requests.PassAppraisal(OFFICE), at=at)
+    return apply_requests(case, requests.PassAppraisal(OFFICE), at=at)
 
 
 def put_in_draft(case):
-    draft = replace(cases.decision(), recipients=build_recipients([case]), reason="Sửa căn cứ")
-    return receive(case, decision_outcomes.list_acts_on_drafting(draft)), draft
+    draft = replace(cases.build_decision(), recipients=build_recipients([case]), reason="Sửa căn cứ")
+    return receive_signal(case, decision_outcomes.list_acts_on_drafting(draft)), draft
 
 
 def put_on_agenda(case):
-    sitting = replace(cases.sitting(), agenda=(build_ballot_candidate(case),))
-    return receive(case, sitting_outcomes.list_acts_on_convening(sitting)), sitting
+    sitting = replace(cases.build_sitting(), agenda=(build_ballot_candidate(case),))
+    return receive_signal(case, sitting_outcomes.list_acts_on_convening(sitting)), sitting
 
 
 def consult():
-    return do(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.Consult(OFFICE, AGENCY, "Có vi phạm không?"))
+    return apply_requests(
+        DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.Consult(OFFICE, AGENCY, "Có vi phạm không?")
+    )
 
 
 def test_a_draft_that_is_sent_back_starts_a_new_period():
     signing, draft = put_in_draft(appraise(Station.DECISION))
-    back = receive(signing, decision_outcomes.list_acts_on_send_back(draft), WEEK_LATER)
+    back = receive_signal(signing, decision_outcomes.list_acts_on_send_back(draft), WEEK_LATER)
     assert back.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at is not None
     assert [task.until for task in list_open_tasks(back)] == [back.due_at]
 
 
 def test_a_cancelled_sitting_starts_a_new_period():
     listed, sitting = put_on_agenda(appraise(Station.COUNCIL))
-    back = receive(listed, sitting_outcomes.list_acts_on_cancellation(sitting, "Trùng lịch"), WEEK_LATER)
+    back = receive_signal(listed, sitting_outcomes.list_acts_on_cancellation(sitting, "Trùng lịch"), WEEK_LATER)
     assert back.due_at == appraise(Station.COUNCIL, at=WEEK_LATER).due_at is not None
 
 
 def test_a_hold_that_takes_a_case_out_of_its_draft_pauses_a_new_period():
     signing, _ = put_in_draft(appraise(Station.DECISION))
-    held = do(signing, requests.OpenHold(OFFICE, HoldCause.PRESS, "Báo nêu"))
+    held = apply_requests(signing, requests.OpenHold(OFFICE, HoldCause.PRESS, "Báo nêu"))
     assert (held.due_at, held.clock_left) == (None, 10)
-    cleared = do(held, requests.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "Không đúng"), at=WEEK_LATER)
+    cleared = apply_requests(
+        held, requests.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "Không đúng"), at=WEEK_LATER
+    )
     assert cleared.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at
 
 
 def test_an_undone_draft_gives_the_earlier_deadline_back():
     waiting = appraise(Station.DECISION)
     signing, draft = put_in_draft(waiting)
-    back = receive(signing, decision_outcomes.list_acts_on_send_back(replace(draft, is_taken_back=True)), WEEK_LATER)
+    back = receive_signal(
+        signing, decision_outcomes.list_acts_on_send_back(replace(draft, is_taken_back=True)), WEEK_LATER
+    )
     assert (back.clock, back.outcome) == (waiting.clock, "draft_taken_back")
 
 
@@ -98,13 +104,13 @@ def test_an_undone_draft_gives_the_earlier_deadline_back():
 def test_an_undone_convening_gives_the_earlier_deadline_and_warning_back(outcome, reason):
     waiting = replace(appraise(Station.COUNCIL), outcome=outcome, reason=reason)
     listed, sitting = put_on_agenda(waiting)
-    back = receive(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]), WEEK_LATER)
+    back = receive_signal(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]), WEEK_LATER)
     assert (back.clock, back.outcome, back.reason) == (waiting.clock, outcome, reason)
 
 
 def test_the_warning_of_a_setback_ends_with_its_stage():
     signing, draft = put_in_draft(appraise(Station.DECISION))
-    back = receive(signing, decision_outcomes.list_acts_on_send_back(draft))
+    back = receive_signal(signing, decision_outcomes.list_acts_on_send_back(draft))
     assert (back.outcome, back.reason) == ("sent_back_by_signer", "Sửa căn cứ")
     again, _ = put_in_draft(back)
     assert (again.outcome, again.reason) == ("", "")
@@ -112,13 +118,13 @@ def test_the_warning_of_a_setback_ends_with_its_stage():
 
 def test_a_case_that_is_withdrawn_from_a_draft_names_no_decision():
     signing, _ = put_in_draft(appraise(Station.DECISION))
-    assert do(signing, requests.Withdraw(UNIT, "Xin rút")).decision_id == ""
+    assert apply_requests(signing, requests.Withdraw(UNIT, "Xin rút")).decision_id == ""
 
 
 def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_case_goes_on():
-    refused = do(consult(), requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER))
+    refused = apply_requests(consult(), requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER))
     assert [one.answer for one in refused.consultations] == ["lapsed"]
-    (asked,) = do(refused, requests.Resubmit(UNIT, remark="Đã bổ sung"), at=MONTH_LATER).open_consultations
+    (asked,) = apply_requests(refused, requests.Resubmit(UNIT, remark="Đã bổ sung"), at=MONTH_LATER).open_consultations
     assert (asked.id, asked.answer) == ("c1", "pending")
     assert asked.due_at > MONTH_LATER
 
@@ -126,23 +132,27 @@ def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_ca
 @pytest.mark.parametrize(("at", "keeps_deadline"), [(NOW + DAY, True), (MONTH_LATER, False)])
 def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_passed(at, keeps_deadline):
     asking = consult()
-    refused = do(asking, requests.Refuse(OFFICE, "Nhầm"))
-    (asked,) = do(refused, requests.TakeBack(OFFICE, before=asking), at=at).open_consultations
+    refused = apply_requests(asking, requests.Refuse(OFFICE, "Nhầm"))
+    (asked,) = apply_requests(refused, requests.TakeBack(OFFICE, before=asking), at=at).open_consultations
     assert asked.due_at > at
     assert (asked == asking.consultations[0]) is keeps_deadline
 
 
 def test_an_objection_outlasts_a_withdrawal():
-    published = do(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.InviteObjections(OFFICE))
-    withdrawn = do(published, requests.RecordObjection(OFFICE, "Sai số liệu"), requests.Withdraw(UNIT, "Xin rút"))
-    again = do(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    published = apply_requests(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.InviteObjections(OFFICE))
+    withdrawn = apply_requests(
+        published, requests.RecordObjection(OFFICE, "Sai số liệu"), requests.Withdraw(UNIT, "Xin rút")
+    )
+    again = apply_requests(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
     assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]
     assert again.publication.until is None
 
 
 def test_the_office_can_refuse_a_dossier_that_it_returned():
-    returned = do(appraise(Station.DECISION), requests.ReturnForSupplement(OFFICE, "Thiếu báo cáo", ("report",)))
-    refused = do(returned, requests.Refuse(OFFICE, "Không bổ sung", RefusalGround.DOSSIER))
+    returned = apply_requests(
+        appraise(Station.DECISION), requests.ReturnForSupplement(OFFICE, "Thiếu báo cáo", ("report",))
+    )
+    refused = apply_requests(returned, requests.Refuse(OFFICE, "Không bổ sung", RefusalGround.DOSSIER))
     assert (refused.stage, refused.due_at, refused.to_bring) == ("refused", None, ())
 
 
@@ -150,41 +160,46 @@ def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
     returned = replace(build_nomination(Stage.RETURNED), award_id=MERIT)
     assert requests.Refuse not in requests.list_available_requests(returned, OFFICE, NOW)
     with pytest.raises(errors.WrongStage):
-        do(returned, requests.Refuse(OFFICE, "Không bổ sung"))
+        apply_requests(returned, requests.Refuse(OFFICE, "Không bổ sung"))
 
 
 @pytest.mark.parametrize("stage", [Stage.AWAITING_FRESH_BALLOT, Stage.AWAITING_UNIT_DECISION])
 def test_a_refused_case_resumes_before_the_vote_or_decision_that_it_lacks(stage):
     refusal = requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER)
-    refused = do(replace(build_nomination(stage), award_id=MERIT), refusal)
-    assert do(refused, requests.Resubmit(UNIT, remark="Đã bổ sung")).stage is stage
-    assert do(refused, requests.Complain(UNIT, "Sai"), requests.AnswerComplaint(OFFICE, True, "Đúng")).stage is stage
+    refused = apply_requests(replace(build_nomination(stage), award_id=MERIT), refusal)
+    assert apply_requests(refused, requests.Resubmit(UNIT, remark="Đã bổ sung")).stage is stage
+    assert (
+        apply_requests(refused, requests.Complain(UNIT, "Sai"), requests.AnswerComplaint(OFFICE, True, "Đúng")).stage
+        is stage
+    )
 
 
 def test_a_withdrawal_can_be_undone():
     waiting = appraise(Station.DECISION)
-    withdrawn = do(waiting, requests.Withdraw(UNIT, "Nhầm"))
-    back = do(withdrawn, requests.TakeBack(UNIT, before=waiting), at=WEEK_LATER)
+    withdrawn = apply_requests(waiting, requests.Withdraw(UNIT, "Nhầm"))
+    back = apply_requests(withdrawn, requests.TakeBack(UNIT, before=waiting), at=WEEK_LATER)
     assert back == replace(waiting, revision=back.revision, last_act=None)
 
 
 @pytest.mark.parametrize("stage", [Stage.IN_BALLOT, Stage.IN_COUNCIL, Stage.IN_SIGNING])
 def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
-    withdrawn = do(replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
+    withdrawn = apply_requests(replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
     assert requests.TakeBack not in requests.list_available_requests(withdrawn, UNIT, NOW)
 
 
 def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
-    refused = do(appraise(Station.DECISION), requests.Refuse(OFFICE, "Chưa đủ tiêu chuẩn"))
-    contested, undo = do(refused, requests.Complain(UNIT, "Nhầm")), requests.TakeBack(UNIT, before=refused)
-    notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(undo, do(contested, undo))
+    refused = apply_requests(appraise(Station.DECISION), requests.Refuse(OFFICE, "Chưa đủ tiêu chuẩn"))
+    contested, undo = apply_requests(refused, requests.Complain(UNIT, "Nhầm")), requests.TakeBack(UNIT, before=refused)
+    notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(
+        undo, apply_requests(contested, undo)
+    )
     assert [(one.code, one.role) for one in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
 
 
 def test_an_undone_convening_names_the_earlier_sitting_again():
     waiting = replace(appraise(Station.COUNCIL), sitting_id="whose-vote-was-superseded")
     listed, sitting = put_on_agenda(waiting)
-    back = receive(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]))
+    back = receive_signal(listed, sitting_outcomes.list_acts_on_undone_listing(sitting, [waiting.id]))
     assert back.sitting_id == waiting.sitting_id
 
 
@@ -192,27 +207,29 @@ def test_a_fresh_ballot_is_still_awaited_if_it_is_called_off_after_a_later_compl
     round_ = cases.build_round()
     answered = (Complaint("Sai", NOW, upheld=upheld, answered_at=NOW) for upheld in (True, False))
     on_ballot = build_nomination(Stage.IN_BALLOT).with_complaints(answered)
-    back = receive(on_ballot, [(on_ballot.id, build_called_off_act(round_))])
+    back = receive_signal(on_ballot, [(on_ballot.id, build_called_off_act(round_))])
     assert back.stage is Stage.AWAITING_FRESH_BALLOT
 
 
 def test_an_unanswered_complaint_outlasts_a_withdrawal():
     withdrawn = replace(DRAFT, stage=Stage.WITHDRAWN, complaint=Complaint("Sai", NOW, about=Stage.NOT_RECOMMENDED))
-    again = do(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    again = apply_requests(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
     assert again.open_complaint == withdrawn.complaint
 
 
 def test_the_blocs_report_makes_only_the_withdrawal_final_and_not_a_later_answer_to_a_complaint():
     reported = replace(cases.build_round(RoundStage.REPORTED), stage_since=WEEK_LATER)
     contested = replace(build_nomination(Stage.AWAITING_FRESH_BALLOT), complaint=Complaint("Sai", NOW))
-    withdrawn = do(replace(contested, award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
-    answered = do(withdrawn, requests.AnswerComplaint(OFFICE, False, "Đã rút"), at=MONTH_LATER)
+    withdrawn = apply_requests(replace(contested, award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
+    answered = apply_requests(withdrawn, requests.AnswerComplaint(OFFICE, False, "Đã rút"), at=MONTH_LATER)
     assert has_gone_on_without(reported, withdrawn)
     assert not has_gone_on_without(reported, answered)
 
 
 def test_a_dossier_returned_during_a_hold_is_not_asked_for_by_a_day():
-    held = do(DRAFT, requests.Propose(UNIT, dossier=DOSSIER), requests.OpenHold(OFFICE, HoldCause.INSPECTION, "Tra"))
+    held = apply_requests(
+        DRAFT, requests.Propose(UNIT, dossier=DOSSIER), requests.OpenHold(OFFICE, HoldCause.INSPECTION, "Tra")
+    )
     request = requests.ReturnForSupplement(OFFICE, "Thiếu")
-    (notice,) = NominationNotices(held, NOW, Role.CHAIRMAN).list_for_act(request, do(held, request))
+    (notice,) = NominationNotices(held, NOW, Role.CHAIRMAN).list_for_act(request, apply_requests(held, request))
     assert (notice.facts["until"], notice.facts["variant"]) == ("", "held")

@@ -26,9 +26,9 @@ from tests.domain.cases import (
     NOW,
     SOURCE,
     apply_request,
-    award_rule,
     build_act,
     build_actor,
+    build_award_rule,
     build_document,
     build_nomination,
     build_rulebook,
@@ -39,14 +39,16 @@ AGENT, UNIT_OFFICER = build_actor(Role.AGENCY_OFFICER), build_actor(Role.UNIT_OF
 RULES = build_rulebook()
 
 
-def appraised() -> Nomination:
+def build_case_in_appraisal() -> Nomination:
     """A case in appraisal with ten working days left."""
     due = deadline_in_working_days(NOW, 10, RULES)
     return replace(build_nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
 def consulted_case() -> Nomination:
-    return apply_request(appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")).state
+    return apply_request(
+        build_case_in_appraisal(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
+    ).state
 
 
 def passes(case: Nomination, rules: Rulebook = RULES) -> bool:
@@ -55,7 +57,7 @@ def passes(case: Nomination, rules: Rulebook = RULES) -> bool:
 
 
 def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
-    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "why")).state
+    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "why")).state
     assert (held.due_at, held.clock_left, held.due_because) == (None, 10, "Điều 1")
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
@@ -64,7 +66,7 @@ def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
-    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
+    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
     after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
     assert (after.is_held, after.due_at, after.clock_left) == (True, None, 10)
     assert after.outcome == "hold_confirmed"
@@ -88,7 +90,7 @@ def test_a_fault_found_before_the_appraisal_gives_somebody_the_task_to_end_the_c
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():
-    held = apply_request(appraised(), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     held = apply_request(held, of_nomination.OpenHold(OFFICE, HoldCause.COMPLAINT, "why")).state
     closing = of_nomination.CloseHold(OFFICE, "h2", HoldConclusion.NO_FAULT, "no")
     after = apply_request(held, closing).state
@@ -168,9 +170,9 @@ def test_a_returned_dossier_is_sent_again_with_something_new():
 
 
 def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
-    rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE))
+    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE))
     rules = build_rulebook(rule)
-    case = record_dossier_arrival(appraised(), rules, NOW)
+    case = record_dossier_arrival(build_case_in_appraisal(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
     with pytest.raises(errors.LateUnwaived, match="role: chairman"):
         passes(case, rules)
@@ -185,20 +187,20 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
 
 def test_only_the_work_of_a_year_can_be_late():
     """A flood in December is rewarded in December, whatever the last day of the year's dossiers."""
-    rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE, (CommendationKind.MERIT,)))
-    rescue = replace(appraised(), kind=CommendationKind.SUDDEN)
+    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE, (CommendationKind.MERIT,)))
+    rescue = replace(build_case_in_appraisal(), kind=CommendationKind.SUDDEN)
     assert record_dossier_arrival(rescue, build_rulebook(rule), NOW).lateness is None
 
 
 def test_a_dossier_on_the_last_day_is_in_time():
-    rule = replace(award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
-    found = record_dossier_arrival(appraised(), build_rulebook(rule), NOW)
+    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
+    found = record_dossier_arrival(build_case_in_appraisal(), build_rulebook(rule), NOW)
     assert (found.received_at, found.lateness) == (NOW, None)
 
 
 def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
-    deed = date(appraised().year - 1, 12, 10)
-    case = replace(appraised(), round_id="", proposed_at=NOW, achieved_from=deed, achieved_to=deed)
+    deed = date(build_case_in_appraisal().year - 1, 12, 10)
+    case = replace(build_case_in_appraisal(), round_id="", proposed_at=NOW, achieved_from=deed, achieved_to=deed)
     with pytest.raises(errors.YearContradictsDates, match=f"right: {deed.year}"):
         of_nomination.PassAppraisal(OFFICE).check_before_accepting(case, NOW)
     of_nomination.PassAppraisal(OFFICE).check_before_accepting(replace(case, year=deed.year), NOW)
@@ -207,7 +209,7 @@ def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
 def test_an_appraisal_by_an_officer_of_the_nominating_unit_says_so():
     both = replace(OFFICE, appointments=(*OFFICE.appointments, *UNIT_OFFICER.appointments))
     facts = [
-        apply_request(appraised(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit")
+        apply_request(build_case_in_appraisal(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit")
         for one in (OFFICE, both)
     ]
-    assert facts == [None, appraised().unit_name]
+    assert facts == [None, build_case_in_appraisal().unit_name]

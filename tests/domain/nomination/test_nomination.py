@@ -25,9 +25,9 @@ from tests.domain.cases import (
     SOURCE,
     UNIT,
     apply_request,
-    award_rule,
     build_act,
     build_actor,
+    build_award_rule,
     build_document,
     build_nomination,
 )
@@ -128,7 +128,7 @@ def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer():
 
 
 def test_the_dossier_must_hold_every_kind_the_award_asks_for():
-    rule = award_rule()
+    rule = build_award_rule()
     check_dossier_complete(
         rule, (build_document("submission_letter"), build_document("achievement_report"), build_document("other"))
     )
@@ -139,7 +139,7 @@ def test_the_dossier_must_hold_every_kind_the_award_asks_for():
 
 def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ground = Ground("by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",))
-    rule = replace(award_rule(), grounds=(ground,))
+    rule = replace(build_award_rule(), grounds=(ground,))
     plain = (build_document("submission_letter"), build_document("achievement_report"))
     check_dossier_complete(rule, plain)
     with pytest.raises(DossierIncomplete) as lacking:

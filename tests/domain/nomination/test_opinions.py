@@ -37,13 +37,13 @@ def recommend(case):
     return record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR), RULES).state
 
 
-def do(case, kind, *fields, at=NOW):
+def apply_as_office(case, kind, *fields, at=NOW):
     return apply_request(case, kind(OFFICE, *fields), RULES, at).state
 
 
 def answer(case, *bodies, agrees=True):
     for body in bodies:
-        case = do(case, requests.AnswerConsultation, body, agrees, "", build_document("agency_answer"))
+        case = apply_as_office(case, requests.AnswerConsultation, body, agrees, "", build_document("agency_answer"))
     return case
 
 
@@ -59,46 +59,53 @@ def test_the_bodies_are_asked_in_turn_and_the_name_is_published_last():
     case = answer(WAITING, "Party")
     assert list_awaited(case)[0] == ["Police", "Foreign affairs"]
     with pytest.raises(errors.OpinionRequired):
-        do(case, requests.InviteObjections)
+        apply_as_office(case, requests.InviteObjections)
     case = answer(case, "Foreign affairs", "Police")
     assert list_awaited(case) == ([], ["invite_objections"])
     with pytest.raises(errors.PublicationNeeded):
-        do(case, requests.ConcludeOpinions)
-    case = do(case, requests.InviteObjections)
+        apply_as_office(case, requests.ConcludeOpinions)
+    case = apply_as_office(case, requests.InviteObjections)
     with pytest.raises(errors.ObjectionPeriodOpen):
-        do(case, requests.ConcludeOpinions)
-    assert do(case, requests.ConcludeOpinions, at=LATER).stage is NominationStage.AWAITING_DECISION
+        apply_as_office(case, requests.ConcludeOpinions)
+    assert apply_as_office(case, requests.ConcludeOpinions, at=LATER).stage is NominationStage.AWAITING_DECISION
 
 
 def test_nothing_replaces_the_scan_of_a_required_opinion():
     with pytest.raises(errors.PaperNotAttached):
-        do(WAITING, requests.AnswerConsultation, "Party", True)
+        apply_as_office(WAITING, requests.AnswerConsultation, "Party", True)
     with pytest.raises(errors.OpinionRequired):
-        do(WAITING, requests.CloseConsultation, "c1", "No answer")
+        apply_as_office(WAITING, requests.CloseConsultation, "c1", "No answer")
     silent = record_agency_silence(WAITING, "c1", replace(RULES, silence=Silence.CONSENT), build_act(SYSTEM_ACTOR, "–"))
     with pytest.raises(errors.OpinionRequired):
-        do(silent.state, requests.ConcludeOpinions)
+        apply_as_office(silent.state, requests.ConcludeOpinions)
 
 
 def test_a_body_that_objects_holds_the_case_and_is_asked_again_once_the_hold_is_cleared():
     held = answer(WAITING, "Party", agrees=False)
     assert list_awaited(held) == ([], ["close_hold"])
     with pytest.raises(errors.CaseHeld):
-        do(held, requests.ConcludeOpinions)
-    assert list_awaited(do(held, requests.CloseHold, "h1", HoldConclusion.FAULT, "Final")) == ([], ["refuse"])
-    assert list_awaited(do(held, requests.CloseHold, "h1", HoldConclusion.NO_FAULT, "Clarified"))[0] == ["Party"]
+        apply_as_office(held, requests.ConcludeOpinions)
+    assert list_awaited(apply_as_office(held, requests.CloseHold, "h1", HoldConclusion.FAULT, "Final")) == (
+        [],
+        ["refuse"],
+    )
+    assert list_awaited(apply_as_office(held, requests.CloseHold, "h1", HoldConclusion.NO_FAULT, "Clarified"))[0] == [
+        "Party"
+    ]
 
 
 def test_asking_a_body_again_replaces_its_opinion():
-    asked = do(answer(WAITING, "Party", "Police", "Foreign affairs"), requests.Consult, "Party", "Slip", "Party", "1")
+    asked = apply_as_office(
+        answer(WAITING, "Party", "Police", "Foreign affairs"), requests.Consult, "Party", "Slip", "Party", "1"
+    )
     with pytest.raises(errors.OpinionRequired):
-        do(asked, requests.CloseConsultation, "c4", "No answer")
+        apply_as_office(asked, requests.CloseConsultation, "c4", "No answer")
 
 
 def test_a_returned_dossier_passes_the_appraisal_again_and_needs_new_opinions():
-    returned = do(answer(WAITING, "Party"), requests.ReturnForSupplement, "Figures")
+    returned = apply_as_office(answer(WAITING, "Party"), requests.ReturnForSupplement, "Figures")
     assert returned.returned_from is NominationStage.IN_APPRAISAL
-    appraised = do(replace(returned, stage=returned.returned_from), requests.PassAppraisal)
+    appraised = apply_as_office(replace(returned, stage=returned.returned_from), requests.PassAppraisal)
     assert list_awaited(recommend(appraised))[0] == ["Party"]
 
 

@@ -18,9 +18,18 @@ from suyton.domain.record.record import (
     SubjectRecord,
 )
 from suyton.domain.rules.terms import CommendationKind, Measure, Ratio
-from tests.domain.eligibility_cases import BADGE, COLLECTIVE, PERSON, TITLE, YEAR, badge, build_condition, ground
+from tests.domain.eligibility_cases import (
+    BADGE,
+    COLLECTIVE,
+    PERSON,
+    TITLE,
+    YEAR,
+    build_badge_rule,
+    build_condition,
+    ground,
+)
 
-AWARD = badge(
+AWARD = build_badge_rule(
     build_condition(Measure.NO_DISCIPLINE, "warning"),
     grounds=(
         ground("titles", build_condition(Measure.HONOUR, TITLE, years=3)),

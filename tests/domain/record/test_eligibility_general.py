@@ -22,21 +22,21 @@ from tests.domain.eligibility_cases import (
     SUDDEN,
     TITLE,
     YEAR,
-    badge,
+    build_badge_rule,
+    build_claim,
     build_condition,
+    build_initiative,
+    build_ratings,
     build_record,
-    claim,
+    get_finding,
     ground,
-    initiative,
     judge_claim,
-    one,
-    rated,
     titles,
 )
 
-OPEN_TO_ALL = badge()
-TWO_TITLES = badge(build_condition(Measure.HONOUR, TITLE, years=2))
-AN_INITIATIVE = badge(build_condition(Measure.INITIATIVE, "grassroots"))
+OPEN_TO_ALL = build_badge_rule()
+TWO_TITLES = build_badge_rule(build_condition(Measure.HONOUR, TITLE, years=2))
+AN_INITIATIVE = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots"))
 
 
 @pytest.mark.parametrize(
@@ -51,11 +51,11 @@ AN_INITIATIVE = badge(build_condition(Measure.INITIATIVE, "grassroots"))
 )
 def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expected):
     given = build_record(holds=(RecordedHold("inspection", since, to),))
-    found = judge_claim(OPEN_TO_ALL, given, claim(on=on))
+    found = judge_claim(OPEN_TO_ALL, given, build_claim(on=on))
     assert found.answer is expected
     if expected is NOT_ELIGIBLE:
-        assert one(found, "hold").would_change == ("hold_closed:inspection",)
-        assert one(found, "hold").used == ("hold inspection since 2024-03-01",)
+        assert get_finding(found, "hold").would_change == ("hold_closed:inspection",)
+        assert get_finding(found, "hold").used == ("hold inspection since 2024-03-01",)
 
 
 @pytest.mark.parametrize(
@@ -78,16 +78,16 @@ def test_a_disciplinary_period_breaks_a_chain_of_years():
     given = build_record(honours=titles(2023, 2024), disciplines=over)
     found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
-    assert one(found, "discipline_period").answer is ELIGIBLE
-    assert one(found, "honour").would_change == ("discipline:2023",)
+    assert get_finding(found, "discipline_period").answer is ELIGIBLE
+    assert get_finding(found, "honour").would_change == ("discipline:2023",)
     without = tuple(rule for rule in GeneralRuleId if rule is not GeneralRuleId.DISCIPLINE_PERIOD)
     assert judge_claim(TWO_TITLES, given, general=without).answer is ELIGIBLE
 
 
 def test_an_initiative_of_a_year_under_discipline_does_not_count():
-    award = badge(build_condition(Measure.INITIATIVE, "grassroots", years=2))
+    award = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots", years=2))
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = build_record(known=DECADE, initiatives=(initiative("a", year=2023),))
+    given = build_record(known=DECADE, initiatives=(build_initiative("a", year=2023),))
     assert judge_claim(award, given).answer is ELIGIBLE
     assert judge_claim(award, replace(given, disciplines=over)).answer is NOT_ELIGIBLE
 
@@ -99,21 +99,23 @@ def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
 
 def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
     reward = Honour("letter", 2024, SUDDEN, achievement_id="flood", nomination_id="n1")
-    claimed = claim(achievement_id="flood")
+    claimed = build_claim(achievement_id="flood")
     found = judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claimed)
     assert found.answer is NOT_ELIGIBLE
-    assert one(found, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
+    assert get_finding(found, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
     cancelled = build_record(honours=(replace(reward, cancelled=True),))
     assert judge_claim(OPEN_TO_ALL, cancelled, claimed).answer is ELIGIBLE
-    another = claim(achievement_id="drought")
+    another = build_claim(achievement_id="drought")
     assert judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), another).answer is ELIGIBLE
-    itself = claim(achievement_id="flood", nomination_id="n1")
+    itself = build_claim(achievement_id="flood", nomination_id="n1")
     assert judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), itself).answer is ELIGIBLE
 
 
 def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     reward = Honour("letter", YEAR, SUDDEN, achievement_id="lu", achievement_name="Chống lũ")
-    found = one(judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claim(achievement_id="flood")), "one_reward")
+    found = get_finding(
+        judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), build_claim(achievement_id="flood")), "one_reward"
+    )
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.others")
     assert dict(found.facts)["others"] == "Chống lũ"
 
@@ -128,7 +130,7 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
     def judged(award: str, honour: Honour) -> Finding:
         asks = Claim(award, YEAR, nomination_id="n2")
         found = judge_eligibility(build_record(COLLECTIVE, honours=(honour,)), asks, PACK)
-        return one(found, "one_reward_a_year")
+        return get_finding(found, "one_reward_a_year")
 
     found = judged(CERTIFICATE, honour)
     assert found.answer is NOT_ELIGIBLE
@@ -158,11 +160,11 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
 def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expected):
     """Also where the case that used it reserved it, as those of before did."""
     served = Honour(had, YEAR - 1, initiatives=("a",), nomination_id="n1")
-    spent = initiative("a", "provincial", YEAR - 1)
+    spent = build_initiative("a", "provincial", YEAR - 1)
     for made in (spent, replace(spent, used_for="n1"), replace(spent, used_for=had)):
         given = build_record(known=DECADE, initiatives=(made,), honours=(served,))
         found = judge_eligibility(given, Claim(asked, YEAR), PACK)
-        is_left_out = one(found, "initiative_once").code == "initiative_once.left_out"
+        is_left_out = get_finding(found, "initiative_once").code == "initiative_once.left_out"
         assert is_left_out is (expected is NOT_ELIGIBLE)
 
 
@@ -178,17 +180,17 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
 )
 def test_achievements_count_from_the_end_of_a_disciplinary_period(since, to, expected):
     given = build_record(disciplines=(Discipline("reprimand", since, to),))
-    found = one(judge_eligibility(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
+    found = get_finding(judge_eligibility(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
     assert found.answer is expected
     if expected is CANNOT_TELL:
         (needed_change,) = found.would_change
         attestation = Attestation(YEAR, needed_change.split(":")[1], evidence="ab")
         after = judge_eligibility(replace(given, attestations=(attestation,)), Claim(CERTIFICATE, YEAR), PACK)
-        assert one(after, "discipline_period").answer is ELIGIBLE
+        assert get_finding(after, "discipline_period").answer is ELIGIBLE
 
 
 def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge():
-    excellent = rated(y2022=EXCELLENT, y2023=EXCELLENT, y2024=EXCELLENT)
+    excellent = build_ratings(y2022=EXCELLENT, y2023=EXCELLENT, y2024=EXCELLENT)
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
         given = build_record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
@@ -202,7 +204,7 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
 
 def test_a_claim_that_names_no_achievement_says_so():
     unnamed = build_record(honours=(Honour("letter", 2024, SUDDEN),))
-    found = one(judge_claim(OPEN_TO_ALL, unnamed), "one_reward")
+    found = get_finding(judge_claim(OPEN_TO_ALL, unnamed), "one_reward")
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.unnamed")
 
 
@@ -210,10 +212,10 @@ def test_sudden_honours_do_not_carry_a_merit_award():
     given = build_record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
     found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
-    finding = one(found, "no_sudden_toward_merit")
+    finding = get_finding(found, "no_sudden_toward_merit")
     assert finding.code == "no_sudden_toward_merit.left_out"
     assert finding.used == ("honour 2024: title (sudden)",)
-    assert judge_claim(TWO_TITLES, given, claim(kind=SUDDEN)).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, given, build_claim(kind=SUDDEN)).answer is ELIGIBLE
     assert judge_claim(TWO_TITLES, given, general=()).answer is ELIGIBLE
 
 
@@ -224,15 +226,15 @@ def test_a_cancelled_honour_counts_for_nothing():
 
 
 def test_an_initiative_is_used_once():
-    spare = initiative("a")
+    spare = build_initiative("a")
     subject_record = build_record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
     rewarded = build_record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
     for given in (subject_record, rewarded):
         found = judge_claim(AN_INITIATIVE, given)
         assert found.answer is NOT_ELIGIBLE
-        assert one(found, "initiative_once").facts == (("initiatives", "a"),)
+        assert get_finding(found, "initiative_once").facts == (("initiatives", "a"),)
         assert judge_claim(AN_INITIATIVE, given, general=()).answer is ELIGIBLE
-    assert judge_claim(AN_INITIATIVE, subject_record, claim(nomination_id="n1")).answer is ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, subject_record, build_claim(nomination_id="n1")).answer is ELIGIBLE
 
 
 @pytest.mark.parametrize(
@@ -240,53 +242,53 @@ def test_an_initiative_is_used_once():
     [(("Số hóa", "số hoá"), NOT_ELIGIBLE), (("Số hóa", "Tra cứu"), ELIGIBLE), (("", ""), ELIGIBLE)],
 )
 def test_two_initiatives_are_one_only_if_they_share_a_name(names, expected):
-    first, second = (replace(initiative(id_), name=name) for id_, name in zip("ab", names, strict=True))
-    needs_two = badge(build_condition(Measure.INITIATIVE, "grassroots", count=2))
+    first, second = (replace(build_initiative(id_), name=name) for id_, name in zip("ab", names, strict=True))
+    needs_two = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots", count=2))
     assert judge_claim(needs_two, build_record(known=DECADE, initiatives=(first, second))).answer is expected
     one_used = build_record(known=DECADE, initiatives=(replace(first, used_for="n1"), second))
     assert judge_claim(AN_INITIATIVE, one_used).answer is expected
 
 
 def test_a_claim_that_names_an_initiative_gets_the_scope_that_another_unit_recorded():
-    award = badge(build_condition(Measure.INITIATIVE, "provincial"))
-    entries = initiative("a"), replace(initiative("a", "provincial"), id="b"), initiative("c")
+    award = build_badge_rule(build_condition(Measure.INITIATIVE, "provincial"))
+    entries = build_initiative("a"), replace(build_initiative("a", "provincial"), id="b"), build_initiative("c")
     given = build_record(known=DECADE, initiatives=entries)
-    assert judge_claim(award, given, claim(initiatives=("a",))).answer is ELIGIBLE
-    assert judge_claim(award, given, claim(initiatives=("c",))).answer is NOT_ELIGIBLE
+    assert judge_claim(award, given, build_claim(initiatives=("a",))).answer is ELIGIBLE
+    assert judge_claim(award, given, build_claim(initiatives=("c",))).answer is NOT_ELIGIBLE
 
 
 def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
     given = build_record(
         known=DECADE,
-        initiatives=(initiative("a"),),
+        initiatives=(build_initiative("a"),),
         honours=(Honour("letter", 2024, initiatives=("a",), nomination_id="n1"),),
     )
-    assert judge_claim(AN_INITIATIVE, given, claim(nomination_id="n1")).answer is ELIGIBLE
-    assert judge_claim(AN_INITIATIVE, given, claim(nomination_id="n2")).answer is NOT_ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, given, build_claim(nomination_id="n1")).answer is ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, given, build_claim(nomination_id="n2")).answer is NOT_ELIGIBLE
 
 
 def test_the_subjects_own_period_is_not_reported_as_somebody_disciplined_in_the_year():
-    award = badge(build_condition(Measure.NO_DISCIPLINE, "warning"))
+    award = build_badge_rule(build_condition(Measure.NO_DISCIPLINE, "warning"))
     over = (Discipline("warning", date(2023, 2, 1), date(2024, 2, 1)),)
     found = judge_claim(award, build_record(known=DECADE, disciplines=over))
-    assert one(found, "discipline_period").answer is NOT_ELIGIBLE
-    assert one(found, "no_discipline").answer is ELIGIBLE
+    assert get_finding(found, "discipline_period").answer is NOT_ELIGIBLE
+    assert get_finding(found, "no_discipline").answer is ELIGIBLE
 
 
 def test_a_cancelled_honour_gives_its_initiative_back():
     struck = Honour("letter", 2024, initiatives=("a",), cancelled=True)
-    given = build_record(initiatives=(initiative("a"),), honours=(struck,))
+    given = build_record(initiatives=(build_initiative("a"),), honours=(struck,))
     assert judge_claim(AN_INITIATIVE, given).answer is ELIGIBLE
 
 
 def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
-    found = judge_claim(badge(subjects=(COLLECTIVE,)), build_record(PERSON, known=DECADE))
+    found = judge_claim(build_badge_rule(subjects=(COLLECTIVE,)), build_record(PERSON, known=DECADE))
     assert found.answer is NOT_ELIGIBLE
     assert found.findings[0].code == "subject.not_eligible"
     assert found.findings[0].would_change == ()
 
 
-GROUNDS = badge(
+GROUNDS = build_badge_rule(
     grounds=(
         ground("by_titles", build_condition(Measure.HONOUR, TITLE, years=2)),
         ground("by_rating", build_condition(Measure.RATING, "excellent")),
@@ -299,15 +301,20 @@ GROUNDS = badge(
 @pytest.mark.parametrize(
     ("given", "asked", "expected", "ground_id"),
     [
-        (build_record(ratings=rated(y2024=EXCELLENT)), claim(), ELIGIBLE, "by_rating"),
-        (build_record(ratings=rated(y2024=GOOD)), claim(), CANNOT_TELL, "by_titles"),
-        (build_record(known=DECADE), claim(), NOT_ELIGIBLE, "by_titles"),
-        (build_record(COLLECTIVE, known=DECADE), claim(), ELIGIBLE, "collective_only"),
-        (build_record(ratings=rated(y2024=EXCELLENT)), claim(ground_id="by_titles"), CANNOT_TELL, "by_titles"),
-        (build_record(), claim(kind=SUDDEN), CANNOT_TELL, "sudden_act"),
-        (build_record(), claim(ground_id="sudden_act"), NOT_ELIGIBLE, "sudden_act"),
-        (build_record(), claim(ground_id="collective_only"), NOT_ELIGIBLE, "collective_only"),
-        (build_record(), claim(ground_id="unheard_of"), NOT_ELIGIBLE, ""),
+        (build_record(ratings=build_ratings(y2024=EXCELLENT)), build_claim(), ELIGIBLE, "by_rating"),
+        (build_record(ratings=build_ratings(y2024=GOOD)), build_claim(), CANNOT_TELL, "by_titles"),
+        (build_record(known=DECADE), build_claim(), NOT_ELIGIBLE, "by_titles"),
+        (build_record(COLLECTIVE, known=DECADE), build_claim(), ELIGIBLE, "collective_only"),
+        (
+            build_record(ratings=build_ratings(y2024=EXCELLENT)),
+            build_claim(ground_id="by_titles"),
+            CANNOT_TELL,
+            "by_titles",
+        ),
+        (build_record(), build_claim(kind=SUDDEN), CANNOT_TELL, "sudden_act"),
+        (build_record(), build_claim(ground_id="sudden_act"), NOT_ELIGIBLE, "sudden_act"),
+        (build_record(), build_claim(ground_id="collective_only"), NOT_ELIGIBLE, "collective_only"),
+        (build_record(), build_claim(ground_id="unheard_of"), NOT_ELIGIBLE, ""),
     ],
 )
 def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, ground_id):
@@ -316,26 +323,28 @@ def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, g
 
 
 def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
-    award = badge(
+    award = build_badge_rule(
         grounds=(
             ground("failing", build_condition(Measure.RATING, "excellent")),
             ground("open", build_condition(Measure.HONOUR, TITLE), build_condition(Measure.INITIATIVE, "grassroots")),
         )
     )
-    found = judge_claim(award, build_record(ratings=rated(y2024=GOOD)))
+    found = judge_claim(award, build_record(ratings=build_ratings(y2024=GOOD)))
     assert (found.answer, found.ground_id) == (CANNOT_TELL, "open")
 
 
 def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
     rating = build_condition(Measure.RATING, "excellent")
-    award = badge(grounds=(ground("far", build_condition(Measure.HONOUR, TITLE), rating), ground("near", rating)))
+    award = build_badge_rule(
+        grounds=(ground("far", build_condition(Measure.HONOUR, TITLE), rating), ground("near", rating))
+    )
     found = judge_claim(award, build_record(known=DECADE))
     assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
 
 
 def test_an_award_without_a_ground_of_the_kind_is_refused():
-    award = badge(grounds=(ground("by_rating", build_condition(Measure.RATING, "excellent")),))
-    found = judge_claim(award, build_record(ratings=rated(y2024=EXCELLENT)), claim(kind=SUDDEN))
+    award = build_badge_rule(grounds=(ground("by_rating", build_condition(Measure.RATING, "excellent")),))
+    found = judge_claim(award, build_record(ratings=build_ratings(y2024=EXCELLENT)), build_claim(kind=SUDDEN))
     assert (found.answer, found.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
 
 
@@ -353,4 +362,4 @@ def test_findings_follow_the_order_of_the_rules():
 
 def test_an_award_that_the_rulebook_lacks_is_unknown():
     with pytest.raises(AwardUnknown):
-        judge_claim(OPEN_TO_ALL, build_record(), claim(award_id="unheard_of"))
+        judge_claim(OPEN_TO_ALL, build_record(), build_claim(award_id="unheard_of"))

@@ -17,14 +17,14 @@ from tests.domain.eligibility_cases import (
     NOT_ELIGIBLE,
     TITLE,
     YEAR,
-    badge,
+    build_badge_rule,
+    build_claim,
     build_condition,
+    build_initiative,
+    build_ratings,
     build_record,
-    claim,
-    initiative,
+    get_finding,
     judge_claim,
-    one,
-    rated,
     titles,
 )
 
@@ -53,33 +53,37 @@ TABLE = [
     (TWO_HELD, build_record(honours=(*titles(2024), Honour(TITLE, 2024, decision_number="1"))), CANNOT_TELL),
     (IN_A_ROW, build_record(honours=titles(2021, 2015, 2018)), ELIGIBLE),
     (IN_A_ROW, build_record(honours=titles(2010, 2014, 2018)), CANNOT_TELL),
-    (BESIDES, build_record(honours=titles(2024), ratings=rated(y2023=GOOD)), ELIGIBLE),
-    (BESIDES, build_record(honours=titles(2024), ratings=rated(y2022=GOOD)), CANNOT_TELL),
-    (BESIDES, build_record(honours=titles(2022), ratings=rated(y2024=GOOD)), CANNOT_TELL),
-    (TWO_EXCELLENT, build_record(ratings=rated(y2023=EXCELLENT, y2024=EXCELLENT)), ELIGIBLE),
-    (TWO_EXCELLENT, build_record(ratings=rated(y2022=EXCELLENT, y2024=EXCELLENT)), CANNOT_TELL),
-    (TWO_EXCELLENT, build_record(known=KNOWN, ratings=rated(y2024=EXCELLENT)), NOT_ELIGIBLE),
-    (TWO_EXCELLENT, build_record(ratings=rated(y2023=GOOD, y2024=EXCELLENT)), NOT_ELIGIBLE),
-    (TWO_EXCELLENT, build_record(ratings=rated(y2023=GOOD)), NOT_ELIGIBLE),
+    (BESIDES, build_record(honours=titles(2024), ratings=build_ratings(y2023=GOOD)), ELIGIBLE),
+    (BESIDES, build_record(honours=titles(2024), ratings=build_ratings(y2022=GOOD)), CANNOT_TELL),
+    (BESIDES, build_record(honours=titles(2022), ratings=build_ratings(y2024=GOOD)), CANNOT_TELL),
+    (TWO_EXCELLENT, build_record(ratings=build_ratings(y2023=EXCELLENT, y2024=EXCELLENT)), ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=build_ratings(y2022=EXCELLENT, y2024=EXCELLENT)), CANNOT_TELL),
+    (TWO_EXCELLENT, build_record(known=KNOWN, ratings=build_ratings(y2024=EXCELLENT)), NOT_ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=build_ratings(y2023=GOOD, y2024=EXCELLENT)), NOT_ELIGIBLE),
+    (TWO_EXCELLENT, build_record(ratings=build_ratings(y2023=GOOD)), NOT_ELIGIBLE),
     (THREE_TITLES, build_record(honours=titles(2022, 2023, 2024)), ELIGIBLE),
     (THREE_TITLES, build_record(honours=titles(2021, 2022, 2023)), CANNOT_TELL),
     (THREE_TITLES, build_record(known=KNOWN, honours=titles(2021, 2022, 2023)), NOT_ELIGIBLE),
-    (EITHER_TWICE, build_record(ratings=rated(y2023=EXCELLENT), honours=titles(2024)), ELIGIBLE),
-    (EITHER_TWICE, build_record(ratings=rated(y2023=GOOD), honours=titles(2023, 2024)), ELIGIBLE),
-    (EITHER_TWICE, build_record(ratings=rated(y2023=GOOD), honours=titles(2024)), CANNOT_TELL),
-    (EITHER_TWICE, build_record(known=KNOWN, ratings=rated(y2023=GOOD), honours=titles(2024)), NOT_ELIGIBLE),
-    (TWO_INITIATIVES, build_record(initiatives=(initiative("a"), initiative("b", "provincial", 2023))), ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=build_ratings(y2023=EXCELLENT), honours=titles(2024)), ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=build_ratings(y2023=GOOD), honours=titles(2023, 2024)), ELIGIBLE),
+    (EITHER_TWICE, build_record(ratings=build_ratings(y2023=GOOD), honours=titles(2024)), CANNOT_TELL),
+    (EITHER_TWICE, build_record(known=KNOWN, ratings=build_ratings(y2023=GOOD), honours=titles(2024)), NOT_ELIGIBLE),
     (
         TWO_INITIATIVES,
-        build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b", year=2022))),
+        build_record(initiatives=(build_initiative("a"), build_initiative("b", "provincial", 2023))),
+        ELIGIBLE,
+    ),
+    (
+        TWO_INITIATIVES,
+        build_record(known=KNOWN, initiatives=(build_initiative("a"), build_initiative("b", year=2022))),
         NOT_ELIGIBLE,
     ),
     (
         TWO_INITIATIVES,
-        build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b", "national"))),
+        build_record(known=KNOWN, initiatives=(build_initiative("a"), build_initiative("b", "national"))),
         NOT_ELIGIBLE,
     ),
-    (TWO_INITIATIVES, build_record(known=(YEAR,), initiatives=(initiative("a"),)), CANNOT_TELL),
+    (TWO_INITIATIVES, build_record(known=(YEAR,), initiatives=(build_initiative("a"),)), CANNOT_TELL),
     (MOST, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(21, 30)),)), ELIGIBLE),
     (MOST, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(20, 29)),)), NOT_ELIGIBLE),
     (MOST, build_record(shares=(Share(YEAR - 1, "advanced_worker", Ratio(1, 1)),)), CANNOT_TELL),
@@ -119,24 +123,27 @@ TABLE = [
     ids=[f"{number}-{row[0].measure.value}-{row[2].value}" for number, row in enumerate(TABLE)],
 )
 def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expected):
-    found = judge_claim(badge(required), given)  # type: ignore[arg-type]
+    found = judge_claim(build_badge_rule(required), given)  # type: ignore[arg-type]
     assert found.answer is expected
-    assert one(found, found.findings[-1].rule_id).answer is expected
+    assert get_finding(found, found.findings[-1].rule_id).answer is expected
 
 
 @pytest.mark.parametrize(
     ("measure", "terms", "asked", "expected"),
     [
-        (Measure.LEADS_BLOC, {}, claim(leads_bloc=True), ELIGIBLE),
-        (Measure.LEADS_BLOC, {}, claim(leads_bloc=False), NOT_ELIGIBLE),
-        (Measure.LEADS_BLOC, {}, claim(), CANNOT_TELL),
-        (Measure.MOVEMENT_YEARS, {"count": 3}, claim(movement_years=3), ELIGIBLE),
-        (Measure.MOVEMENT_YEARS, {"count": 3}, claim(movement_years=2), NOT_ELIGIBLE),
-        (Measure.MOVEMENT_YEARS, {"count": 3}, claim(), CANNOT_TELL),
+        (Measure.LEADS_BLOC, {}, build_claim(leads_bloc=True), ELIGIBLE),
+        (Measure.LEADS_BLOC, {}, build_claim(leads_bloc=False), NOT_ELIGIBLE),
+        (Measure.LEADS_BLOC, {}, build_claim(), CANNOT_TELL),
+        (Measure.MOVEMENT_YEARS, {"count": 3}, build_claim(movement_years=3), ELIGIBLE),
+        (Measure.MOVEMENT_YEARS, {"count": 3}, build_claim(movement_years=2), NOT_ELIGIBLE),
+        (Measure.MOVEMENT_YEARS, {"count": 3}, build_claim(), CANNOT_TELL),
     ],
 )
 def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(measure, terms, asked, expected):
-    assert judge_claim(badge(build_condition(measure, **terms)), build_record(known=KNOWN), asked).answer is expected
+    assert (
+        judge_claim(build_badge_rule(build_condition(measure, **terms)), build_record(known=KNOWN), asked).answer
+        is expected
+    )
 
 
 def test_each_measure_and_each_general_rule_has_its_function():
@@ -145,7 +152,9 @@ def test_each_measure_and_each_general_rule_has_its_function():
 
 
 def test_a_finding_gives_source_facts_and_what_would_change_it():
-    found = one(judge_claim(badge(TWO_EXCELLENT), build_record(ratings=rated(y2024=EXCELLENT))), "rating")
+    found = get_finding(
+        judge_claim(build_badge_rule(TWO_EXCELLENT), build_record(ratings=build_ratings(y2024=EXCELLENT))), "rating"
+    )
     assert (found.source, found.confirmed) == ("Art. rating", True)
     assert found.code == "rating.cannot_tell"
     assert found.used == ("rating 2024: excellent",)
@@ -155,19 +164,19 @@ def test_a_finding_gives_source_facts_and_what_would_change_it():
 
 
 def test_missing_proof_names_the_paper_that_the_condition_asks_for():
-    found = one(judge_claim(badge(PROVEN), build_record()), "attested")
+    found = get_finding(judge_claim(build_badge_rule(PROVEN), build_record()), "attested")
     assert found.would_change == (f"attestation:movement_result:{YEAR}", "paper:movement_report")
 
 
 def test_a_claim_that_names_initiatives_rests_on_those_alone():
-    both = build_record(known=KNOWN, initiatives=(initiative("a"), initiative("b")))
-    award = badge(TWO_INITIATIVES)
-    assert judge_claim(award, both, claim(initiatives=("a", "b"))).answer is ELIGIBLE
-    assert judge_claim(award, both, claim(initiatives=("a",))).answer is NOT_ELIGIBLE
+    both = build_record(known=KNOWN, initiatives=(build_initiative("a"), build_initiative("b")))
+    award = build_badge_rule(TWO_INITIATIVES)
+    assert judge_claim(award, both, build_claim(initiatives=("a", "b"))).answer is ELIGIBLE
+    assert judge_claim(award, both, build_claim(initiatives=("a",))).answer is NOT_ELIGIBLE
 
 
 def test_an_initiative_counts_from_the_day_of_its_recognition():
-    award = badge(build_condition(Measure.INITIATIVE, "grassroots"))
-    given = build_record(initiatives=(initiative("a"),))
-    assert judge_claim(award, given, claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
-    assert judge_claim(award, given, claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE
+    award = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots"))
+    given = build_record(initiatives=(build_initiative("a"),))
+    assert judge_claim(award, given, build_claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
+    assert judge_claim(award, given, build_claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE

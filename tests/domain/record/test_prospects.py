@@ -7,14 +7,14 @@ import pytest
 
 from suyton.domain.record.prospects import ProspectFinder
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel, SubjectRecord
-from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, build_record, initiative, rated
+from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, build_initiative, build_ratings, build_record
 from tests.domain.record.real_awards import CERTIFICATE, FIGHTER, GRASSROOTS, RULES, TWICE
 
 FINDER = ProspectFinder(2024, RULES, date(2024, 2, 1))
-IN_PROVINCE = (initiative("sk-1", "provincial", 2023),)
+IN_PROVINCE = (build_initiative("sk-1", "provincial", 2023),)
 
 
-def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
+def list_awards_in_reach(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     """Each award within reach, with what lacks."""
     found = FINDER.list_prospects(given)
     return {one.award_id: one.lacking for one in found}
@@ -31,19 +31,19 @@ def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     ],
 )
 def test_a_person_is_due_where_the_years_behind_hold_or_lack_one_paper(honours, initiatives, lacking):
-    assert due(build_record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
+    assert list_awards_in_reach(build_record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
 
 
 def test_nobody_is_due_for_what_stands_against_it_or_was_given_already():
     known = build_record(honours=TWICE, initiatives=IN_PROVINCE)
     reprimanded = (Discipline("reprimand", date(2023, 3, 1), date(2024, 3, 1)),)
-    assert FIGHTER not in due(replace(known, disciplines=reprimanded))
-    assert FIGHTER not in due(replace(known, honours=(*TWICE, Honour(FIGHTER, 2024))))
+    assert FIGHTER not in list_awards_in_reach(replace(known, disciplines=reprimanded))
+    assert FIGHTER not in list_awards_in_reach(replace(known, honours=(*TWICE, Honour(FIGHTER, 2024))))
 
 
 def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing():
-    assert due(build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))[CERTIFICATE] == ()
-    assert due(build_record(COLLECTIVE)) == {}
+    assert list_awards_in_reach(build_record(COLLECTIVE, ratings=build_ratings(y2023=EXCELLENT)))[CERTIFICATE] == ()
+    assert list_awards_in_reach(build_record(COLLECTIVE)) == {}
 
 
 PRIME_MINISTER, ORDER = "prime_minister_certificate_of_merit", "state_order"
@@ -63,13 +63,15 @@ THRICE = (Honour(GRASSROOTS, 2021), *TWICE)
     ],
 )
 def test_a_required_earlier_award_is_named_or_the_suggestion_is_left_out(honours, lacking):
-    found = due(replace(build_record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024))))
+    found = list_awards_in_reach(
+        replace(build_record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024)))
+    )
     assert found.get(PRIME_MINISTER) == lacking
     assert ORDER not in found
 
 
 def test_a_suggestion_names_what_its_own_year_must_still_bring():
-    (found,) = FINDER.list_prospects(build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))
+    (found,) = FINDER.list_prospects(build_record(COLLECTIVE, ratings=build_ratings(y2023=EXCELLENT)))
     assert found.to_come == (
         ("rating:2024", "honour:excellent_labour_collective:2024"),
         *((f"attestation:{what}:2024",) for what in ("well_run", "conduct", "unity")),
@@ -77,5 +79,5 @@ def test_a_suggestion_names_what_its_own_year_must_still_bring():
 
 
 def test_a_year_that_counted_for_the_same_award_is_named():
-    rewarded = build_record(COLLECTIVE, ratings=rated(y2023=EXCELLENT), honours=(Honour(CERTIFICATE, 2023),))
-    assert due(rewarded)[CERTIFICATE] == ("attestation:another_achievement:2024",)
+    rewarded = build_record(COLLECTIVE, ratings=build_ratings(y2023=EXCELLENT), honours=(Honour(CERTIFICATE, 2023),))
+    assert list_awards_in_reach(rewarded)[CERTIFICATE] == ("attestation:another_achievement:2024",)

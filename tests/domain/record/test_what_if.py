@@ -17,7 +17,7 @@ from tests.domain.eligibility_cases import (
     BADGE,
     COLLECTIVE,
     YEAR,
-    badge,
+    build_badge_rule,
     build_condition,
     build_record,
     ground,
@@ -28,10 +28,10 @@ from tests.domain.eligibility_cases import (
 RATED = build_condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
 ON_SERVICE = ground("service", build_condition(Measure.ATTESTED, "service"))
 AWARD = replace(
-    badge(RATED, grounds=(replace(ON_SERVICE, evidence=("service_record",)),)),
+    build_badge_rule(RATED, grounds=(replace(ON_SERVICE, evidence=("service_record",)),)),
     cut_off=CutOff(3, 31, 1, source("Art. of the last day"), (CommendationKind.MERIT,)),
 )
-BOOK = rules(AWARD)
+RULEBOOK = rules(AWARD)
 UNIT = build_record(COLLECTIVE, unit_id="p1")
 CLAIM = Claim(BADGE, YEAR, ground_id="service")
 NOON = datetime(YEAR + 1, 3, 31, 5, 0, tzinfo=UTC)
@@ -39,14 +39,14 @@ EVENING = NOON.replace(hour=12)
 
 
 def test_the_papers_are_those_of_the_dossier_and_of_the_claimed_ground():
-    found = preview_route_and_eligibility(UNIT, CLAIM, BOOK, NOON)
+    found = preview_route_and_eligibility(UNIT, CLAIM, RULEBOOK, NOON)
     assert found.papers == ("submission_letter", "achievement_report", "service_record")
     assert found.route[-1].station is Station.DECISION
-    assert found.pack_id == BOOK.pack_id
+    assert found.pack_id == RULEBOOK.pack_id
 
 
 def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
-    ahead, over = (preview_route_and_eligibility(UNIT, CLAIM, BOOK, now).cut_off for now in (NOON, EVENING))
+    ahead, over = (preview_route_and_eligibility(UNIT, CLAIM, RULEBOOK, now).cut_off for now in (NOON, EVENING))
     assert (ahead.code, over.code) == ("cut_off_ahead", "cut_off_over")
     assert over.source == "Art. of the last day"
     without = rules(replace(AWARD, cut_off=None))
@@ -58,17 +58,17 @@ def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
 
 
 def test_an_unknown_subject_is_undetermined():
-    assert preview_route_and_eligibility(UNIT, CLAIM, BOOK, NOON).verdict.answer is Answer.CANNOT_TELL
+    assert preview_route_and_eligibility(UNIT, CLAIM, RULEBOOK, NOON).verdict.answer is Answer.CANNOT_TELL
 
 
 def test_the_facts_asked_for_are_those_that_the_rules_look_at():
     expected = (f"rating:{YEAR - 1}", f"rating:{YEAR}", f"attestation:service:{YEAR}")
-    assert list_facts_needed_for_award(CLAIM, COLLECTIVE, BOOK) == expected
+    assert list_facts_needed_for_award(CLAIM, COLLECTIVE, RULEBOOK) == expected
 
 
 def test_a_kind_of_commendation_without_a_route_is_refused():
     with pytest.raises(RouteUnknown):
-        preview_route_and_eligibility(UNIT, replace(CLAIM, kind=CommendationKind.SUDDEN), BOOK, NOON)
+        preview_route_and_eligibility(UNIT, replace(CLAIM, kind=CommendationKind.SUDDEN), RULEBOOK, NOON)
 
 
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():

@@ -33,10 +33,10 @@ from tests.domain.cases import (
     build_act,
     build_actor,
     build_document,
+    build_nominations_in_bloc,
     build_round,
     build_rulebook,
-    line,
-    proposed,
+    build_score_line,
 )
 
 OFFICER, OTHER_OFFICER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
@@ -51,33 +51,35 @@ def test_opening_a_year_needs_a_deadline_ahead():
         apply_request(replace(build_round(), scores_due_at=NOW), of_round.OpenRound(LEADER))
 
 
-def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = UNIT) -> BlocRound:
+def submit_self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = UNIT) -> BlocRound:
     return apply_request(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
 
 
-SCORED = self_score(SCORING, "98.5")
+SCORED = submit_self_score(SCORING, "98.5")
 
 
 def test_a_unit_scores_itself_and_nobody_else():
     assert SCORED.line(UNIT).self_score == Decimal("98.5")
     with pytest.raises(errors.NotAuthorised):
-        self_score(SCORING, "98.5", OTHER_OFFICER)
+        submit_self_score(SCORING, "98.5", OTHER_OFFICER)
     with pytest.raises(errors.NotAuthorised):
-        self_score(SCORING, "98.5", LEADER)
+        submit_self_score(SCORING, "98.5", LEADER)
     with pytest.raises(errors.ScoreOutOfRange):
-        self_score(SCORING, "100.5")
+        submit_self_score(SCORING, "100.5")
     with pytest.raises(errors.NotAMember):
-        self_score(SCORING, "98", build_actor(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
+        submit_self_score(SCORING, "98", build_actor(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
 
 
-def check(case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT) -> Step[BlocRound]:
+def cross_check_score(
+    case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT
+) -> Step[BlocRound]:
     return apply_request(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
 
 
 def test_another_unit_checks_a_score_and_explains_a_difference():
     with pytest.raises(errors.DifferenceUnexplained):
-        check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER)
-    step = check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
+        cross_check_score(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER)
+    step = cross_check_score(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
     assert step.state.line(UNIT).latest == Decimal("97.5")
     assert step.entry.facts == {"unit": UNIT, "score": "97.5", "by_unit": OTHER_UNIT}
     assert (step.entry.reason, step.entry.on_behalf_of) == ("late report", OTHER_UNIT)
@@ -85,10 +87,10 @@ def test_another_unit_checks_a_score_and_explains_a_difference():
 
 def test_nobody_checks_their_own_score():
     with pytest.raises(errors.OwnScore):
-        check(SCORED, "98.5", UNIT, OFFICER)
-    leader_scored = self_score(SCORING, "96", build_actor(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
+        cross_check_score(SCORED, "98.5", UNIT, OFFICER)
+    leader_scored = submit_self_score(SCORING, "96", build_actor(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
     with pytest.raises(errors.OwnScore):
-        check(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
+        cross_check_score(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
 
 
 @pytest.mark.parametrize(
@@ -97,7 +99,7 @@ def test_nobody_checks_their_own_score():
     ids=["leader", "deputy"],
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, foreign):
-    scored = self_score(SCORING, "98.5", unit=UNIT)
+    scored = submit_self_score(SCORING, "98.5", unit=UNIT)
 
     def check_in_the_name_of(unit_id):
         request = of_round.CrossCheckScore(actor, unit_id=UNIT, by_unit_id=unit_id, score=Decimal("98.5"))
@@ -111,9 +113,9 @@ def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, 
 
 def test_a_checker_speaks_for_a_member_unit_of_their_own():
     with pytest.raises(errors.NotAuthorised):
-        check(SCORED, "98.5", OTHER_UNIT, build_actor(Role.UNIT_OFFICER, DEPUTY_UNIT))
+        cross_check_score(SCORED, "98.5", OTHER_UNIT, build_actor(Role.UNIT_OFFICER, DEPUTY_UNIT))
     with pytest.raises(errors.NotAMember):
-        check(SCORED, "98.5", "elsewhere", build_actor(Role.UNIT_OFFICER, "elsewhere"))
+        cross_check_score(SCORED, "98.5", "elsewhere", build_actor(Role.UNIT_OFFICER, "elsewhere"))
 
 
 def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
@@ -121,13 +123,13 @@ def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
 
 
 def test_the_unit_that_the_leader_assigns_checks_and_no_other():
-    case = self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
+    case = submit_self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
     with pytest.raises(errors.CheckedByAnother) as refusal:
-        check(case, "98.5", LEADER_UNIT, LEADER)
+        cross_check_score(case, "98.5", LEADER_UNIT, LEADER)
     assert refusal.value.facts == {"unit": f"Unit {UNIT}", "by": f"Unit {OTHER_UNIT}"}
-    assert check(case, "98.5", OTHER_UNIT, OTHER_OFFICER).state.line(UNIT).latest == Decimal("98.5")
+    assert cross_check_score(case, "98.5", OTHER_UNIT, OTHER_OFFICER).state.line(UNIT).latest == Decimal("98.5")
     anyone = assigned(to=case)
-    assert check(anyone, "98.5", LEADER_UNIT, LEADER).state.line(UNIT).cross_checked_by
+    assert cross_check_score(anyone, "98.5", LEADER_UNIT, LEADER).state.line(UNIT).cross_checked_by
 
 
 def test_nobody_is_assigned_to_check_themselves_or_from_outside():
@@ -152,14 +154,14 @@ def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
         return [task.scope_id for task in year.list_open_tasks(case) if task.act == "cross_check_score"]
 
     case = assigned((UNIT, OTHER_UNIT))
-    scored = self_score(case, "98.5")
-    checked = check(scored, "98.5", OTHER_UNIT, OTHER_OFFICER).state
+    scored = submit_self_score(case, "98.5")
+    checked = cross_check_score(scored, "98.5", OTHER_UNIT, OTHER_OFFICER).state
     assert (awaited(case), awaited(scored), awaited(checked)) == ([], [OTHER_UNIT], [])
 
 
 def test_there_is_nothing_to_check_before_a_unit_has_scored_itself():
     with pytest.raises(errors.ScoreMissing):
-        check(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
+        cross_check_score(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
 
 
 def finals(*scores: str) -> tuple[FinalScore, ...]:
@@ -185,7 +187,9 @@ def test_the_audit_log_records_each_adopted_score_and_the_reason_of_a_change():
     assert {facts[f"{unit}:reason"] for unit in UNITS} == {"as the hall agreed"}
 
 
-RANKED = build_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))
+RANKED = build_round(
+    RoundStage.ADOPTED, (build_score_line(UNIT, final="97.5"), build_score_line(OTHER_UNIT, final="96"))
+)
 
 
 def test_for_the_flag_only_the_top_scorer_may_stand():
@@ -195,7 +199,7 @@ def test_for_the_flag_only_the_top_scorer_may_stand():
 
 
 def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
-    merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
+    merit = replace(build_nominations_in_bloc()[0], unit_id=OTHER_UNIT, award_id=MERIT)
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
     found = [
         round_ballot.find_ballot_exclusion_reason(RANKED, one, build_rulebook()) for one in (merit, flag, returned)
@@ -210,8 +214,10 @@ def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
     with pytest.raises(errors.NoCandidates):
         apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
     with pytest.raises(errors.DeadlineInPast):
-        apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
-    opened = apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+        apply_request(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=build_nominations_in_bloc()))
+    opened = apply_request(
+        ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())
+    ).state
     assert (opened.stage, opened.ballot_id) == (RoundStage.BALLOTING, "2023.vhxh.b1")
 
 
@@ -244,7 +250,7 @@ def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
     missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
     back = year.record_ballot_tally(case, missed, build_act(SYSTEM_ACTOR, "2 of 3 papers needed")).state
     assert back.stage is RoundStage.ADOPTED
-    again = apply_request(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    again = apply_request(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())).state
     assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
 
 

@@ -30,9 +30,9 @@ from tests.domain.cases import (
     OTHER_UNIT,
     UNIT,
     apply_request,
-    award_rule,
     build_act,
     build_actor,
+    build_award_rule,
     build_document,
     build_nomination,
     build_round,
@@ -41,23 +41,23 @@ from tests.domain.cases import (
 
 S, R = NominationStage, RoundStage
 LEADER, OFFICE = build_actor(Role.BLOC_LEADER), build_actor(Role.STANDING_OFFICER)
-BOOK = build_rulebook(award_rule(FLAG, bloc=replace(award_rule(FLAG).bloc_ballot, quota=1)))
+RULEBOOK = build_rulebook(build_award_rule(FLAG, bloc=replace(build_award_rule(FLAG).bloc_ballot, quota=1)))
 
 
-def of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
+def build_nomination_of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
     return replace(build_nomination(stage), id=f"n-{unit}", unit_id=unit, unit_name=unit, award_id=FLAG)
 
 
-def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
+def count_votes(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
     """The round once so many have voted, all for everybody but one."""
-    box = round_ballot.build_bloc_ballot(round_, BOOK)
+    box = round_ballot.build_bloc_ballot(round_, RULEBOOK)
     paper = {one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES for one in box.slate}
     tally = tally_ballot(box, [paper] * papers)
     return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few")).state
 
 
-def opened(round_: BlocRound, *cases: Nomination) -> BlocRound:
-    return apply_request(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), BOOK).state
+def open_ballot(round_: BlocRound, *cases: Nomination) -> BlocRound:
+    return apply_request(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), RULEBOOK).state
 
 
 def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nomination:
@@ -70,75 +70,78 @@ def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nominati
 
 def _heed(case: Nomination, body: ListAct) -> Nomination:
     try:
-        return record_act_from_other_case(case, body, build_act(SYSTEM_ACTOR, body.reason), BOOK).state
+        return record_act_from_other_case(case, body, build_act(SYSTEM_ACTOR, body.reason), RULEBOOK).state
     except WrongStage:
         return case
 
 
-def upheld(case: Nomination) -> Nomination:
+def uphold_complaint(case: Nomination) -> Nomination:
     made = apply_request(case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
     return apply_request(made, AnswerComplaint(OFFICE, True, "so it was")).state
 
 
-BACK = upheld(of(UNIT, S.NOT_ACCLAIMED))
+BACK = uphold_complaint(build_nomination_of(UNIT, S.NOT_ACCLAIMED))
 """Not acclaimed, and rightly complained of."""
 
 
 @pytest.fixture
 def reported() -> BlocRound:
     """One unit has the flag's only place, the other too few votes; the bloc has said so."""
-    voted = counted(opened(build_round(R.ADOPTED), of(UNIT), of(OTHER_UNIT)), against=f"n-{UNIT}")
-    return apply_request(voted, ReportRound(LEADER, (build_document("selection_minutes"),)), BOOK).state
+    voted = count_votes(
+        open_ballot(build_round(R.ADOPTED), build_nomination_of(UNIT), build_nomination_of(OTHER_UNIT)),
+        against=f"n-{UNIT}",
+    )
+    return apply_request(voted, ReportRound(LEADER, (build_document("selection_minutes"),)), RULEBOOK).state
 
 
 def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     (task,) = list_open_tasks(BACK)
     assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
-    again = opened(reported, BACK, of(OTHER_UNIT, S.IN_APPRAISAL))
+    again = open_ballot(reported, BACK, build_nomination_of(OTHER_UNIT, S.IN_APPRAISAL))
     assert again.stage is R.BALLOTING
-    assert [one.nomination_id for one in round_ballot.build_bloc_ballot(again, BOOK).slate] == [BACK.id]
+    assert [one.nomination_id for one in round_ballot.build_bloc_ballot(again, RULEBOOK).slate] == [BACK.id]
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     assert on_it.stage is S.IN_BALLOT
 
 
 def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported):
-    again = opened(reported, BACK)
+    again = open_ballot(reported, BACK)
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
-    voted = counted(again)
+    voted = count_votes(again)
     assert voted.tally
     assert [(one.nomination_id, one.result, one.ballot_id) for one in voted.tally.lines] == [
         (f"n-{UNIT}", "carried", again.ballot_id),
         (f"n-{OTHER_UNIT}", "carried", ""),
     ]
-    minutes = build_round_minutes(voted, BOOK)
+    minutes = build_round_minutes(voted, RULEBOOK)
     assert minutes
     assert [line.yes for line in minutes.lines] == [4, 4]
     acclaimed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
     assert acclaimed.stage is S.ACCLAIMED
     more = ReportRound(LEADER, (build_document("selection_minutes", "b"),))
-    closed = apply_request(voted, more, BOOK).state
+    closed = apply_request(voted, more, RULEBOOK).state
     assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
     gone_up = apply_signals(acclaimed, outcomes.list_acts_on_report(closed, (acclaimed,)))
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
 def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
-    third = upheld(replace(of("so-giao-duc", S.NOT_ACCLAIMED), id="n-3"))
-    voted = counted(opened(reported, third))
+    third = uphold_complaint(replace(build_nomination_of("so-giao-duc", S.NOT_ACCLAIMED), id="n-3"))
+    voted = count_votes(open_ballot(reported, third))
     assert voted.tally
     assert voted.tally.line("n-3").result == "carried"
     assert Candidate("n-3", "so-giao-duc", "so-giao-duc", FLAG) in voted.slate
 
 
 def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(reported):
-    again = opened(reported, BACK)
+    again = open_ballot(reported, BACK)
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
-    void = counted(again, papers=1)
+    void = count_votes(again, papers=1)
     assert (void.stage, void.tally) == (R.COUNTED, reported.tally)
     assert void.tally
     waits = apply_signals(on_it, outcomes.list_acts_on_count(void, void.tally))
     assert (waits.stage, waits.outcome) == (S.AWAITING_FRESH_BALLOT, "ballot_without_quorum")
-    once_more = counted(opened(void, waits))
+    once_more = count_votes(open_ballot(void, waits))
     assert once_more.tally
     assert once_more.tally.line(BACK.id).result == "carried"
 
@@ -148,17 +151,17 @@ def test_the_upgrade_does_not_end_it_again_with_the_result_of_the_first_vote(rep
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
-    late = of("so-giao-duc")  # it came back from its unit after the vote
-    for case in (late, of(UNIT, S.NOT_ACCLAIMED), of(OTHER_UNIT, S.IN_APPRAISAL)):
+    late = build_nomination_of("so-giao-duc")  # it came back from its unit after the vote
+    for case in (late, build_nomination_of(UNIT, S.NOT_ACCLAIMED), build_nomination_of(OTHER_UNIT, S.IN_APPRAISAL)):
         with pytest.raises(WrongStage):
-            opened(reported, case)
+            open_ballot(reported, case)
 
 
 def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
-    silent = apply_request(build_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
-    again = opened(silent, BACK)
+    silent = apply_request(build_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), RULEBOOK).state
+    again = open_ballot(silent, BACK)
     assert (again.second, len(again.slate)) == (None, 1)
-    assert counted(again, papers=1).stage is R.ADOPTED
+    assert count_votes(again, papers=1).stage is R.ADOPTED
 
 
 def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):

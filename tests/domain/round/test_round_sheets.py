@@ -25,7 +25,7 @@ from tests.domain.cases import (
     build_round,
     build_rulebook,
 )
-from tests.domain.score_tables import FULL, TABLE, sheet
+from tests.domain.score_tables import FULL, TABLE, build_sheet
 from tests.support.acting import act_of, adopting
 
 LEADER = build_actor(Role.BLOC_LEADER)
@@ -42,16 +42,16 @@ def apply_sheet_request(round_: BlocRound, sheets: OnSheets, at: datetime = NOW)
 
 
 def self_scored(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
-    return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, 1, sheet(points)))
+    return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, 1, build_sheet(points)))
 
 
-def checked(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> ScoredStep:
-    lines = sheet(points, why)
+def cross_check_sheet(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> ScoredStep:
+    lines = build_sheet(points, why)
     return apply_sheet_request(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
 
 
 SCORED = self_scored().state
-CHECKED = checked(SCORED, LOWER, WHY).state
+CHECKED = cross_check_sheet(SCORED, LOWER, WHY).state
 
 
 def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
@@ -96,7 +96,7 @@ def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
         self_scored(BARE)
     with pytest.raises(errors.ScoreSheetOutdated) as other:
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, build_sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 
 
@@ -109,15 +109,15 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
     assert (stored.kind, stored.by_unit_id, stored.table_version) == (SheetKind.SELF, UNIT, 1)
     assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": stored.sha256}
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, build_sheet()))
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, build_sheet()))
 
 
 def test_a_self_sheet_needs_every_criterion_and_its_evidence():
     with pytest.raises(errors.CriterionMissing):
         self_scored(points={"I.1": "60", "I.2": "20"})
-    bare = tuple(replace(line, evidence=()) for line in sheet())
+    bare = tuple(replace(line, evidence=()) for line in build_sheet())
     with pytest.raises(errors.EvidenceMissing):
         apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
 
@@ -130,9 +130,9 @@ def test_another_self_sheet_voids_the_check_of_the_old_one():
 
 def test_a_checker_says_why_beside_each_criterion_that_changes():
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        checked(SCORED, LOWER, {})
+        cross_check_sheet(SCORED, LOWER, {})
     assert bare.value.facts["criterion"] == "I.1"
-    step = checked(SCORED, LOWER, WHY)
+    step = cross_check_sheet(SCORED, LOWER, WHY)
     line = step.state.line(UNIT)
     assert (line.cross_score, line.cross_checked_by) == (Decimal("98.5"), OTHER_UNIT)
     assert step.entry.facts == {
@@ -147,11 +147,11 @@ def test_a_checker_says_why_beside_each_criterion_that_changes():
 
 def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
     with pytest.raises(errors.ScoreMissing):
-        checked(WITH_TABLE, FULL, {})
+        cross_check_sheet(WITH_TABLE, FULL, {})
     with pytest.raises(errors.OwnScore):
-        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, build_sheet()))
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, build_sheet()))
 
 
 @pytest.mark.parametrize(
@@ -161,7 +161,7 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, build_sheet()))
 
 
 def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
@@ -171,8 +171,8 @@ def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
     with pytest.raises(errors.CriterionUnexplained):
-        adopted(CHECKED, FinalSheet(UNIT, sheet({"I.1": "59"})))
-    final = FinalSheet(UNIT, sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
+        adopted(CHECKED, FinalSheet(UNIT, build_sheet({"I.1": "59"})))
+    final = FinalSheet(UNIT, build_sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
     step = adopted(CHECKED, final)
     line = step.state.line(UNIT)
     assert (line.self_score, line.cross_score, line.final_score) == (Decimal("100.0"), Decimal("98.5"), Decimal("99.0"))
@@ -206,10 +206,10 @@ def test_units_without_a_sheet_are_waited_for_until_the_deadline():
 
 
 def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason():
-    whole = FinalSheet(OTHER_UNIT, sheet(LOWER))
+    whole = FinalSheet(OTHER_UNIT, build_sheet(LOWER))
     with pytest.raises(errors.DifferenceUnexplained):
         adopted(WITH_TABLE, whole)
-    part = FinalSheet(OTHER_UNIT, sheet({"I.1": "5"}), "Khối chấm thay")
+    part = FinalSheet(OTHER_UNIT, build_sheet({"I.1": "5"}), "Khối chấm thay")
     with pytest.raises(errors.CriterionMissing):
         adopted(WITH_TABLE, part)
     explained = replace(whole, reason="Khối chấm thay")

@@ -20,7 +20,7 @@ from suyton.domain.round.score_table import (
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 from tests.domain.cases import FLAG, build_round, build_rulebook
-from tests.domain.score_tables import TABLE, completed, total_of
+from tests.domain.score_tables import TABLE, build_complete_sheet, total_of
 
 SHARED = build_rulebook()
 BONUS = replace(SHARED, equal_scores=EqualScores.BONUS)
@@ -33,7 +33,7 @@ LOWER = {"I.1": "50", "I.2": "20", "II.1": "19", "T.1": "3"}
 
 
 def scored(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
-    lines = completed(points)
+    lines = build_complete_sheet(points)
     stored = KeptSheet("0" * 64, tuple(line.points for line in lines))
     return ScoreLine(unit_id, unit_id, final_score=total_of(lines), final_sheet=stored)
 

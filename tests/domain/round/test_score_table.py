@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from suyton.domain import errors
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import CriterionKind, ScoreTable, SheetLine
-from tests.domain.score_tables import FULL, TABLE, completed, sheet, total_of
+from tests.domain.score_tables import FULL, TABLE, build_complete_sheet, build_sheet, total_of
 
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
@@ -73,7 +73,7 @@ def test_a_table_out_of_bounds_is_refused(fields, field):
 
 
 def test_every_error_of_a_sheet_is_reported_with_its_criterion():
-    lines = sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
+    lines = build_sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
     twice = (*lines, SheetLine("T.2", Decimal(1)))
     reported = [(type(error), error.facts["criterion"]) for error in score_table.find_sheet_errors(TABLE, twice)]
     assert reported == [
@@ -88,46 +88,48 @@ def test_every_error_of_a_sheet_is_reported_with_its_criterion():
 
 @pytest.mark.parametrize("given_", ["NaN", "Infinity", "-0.1", "1E+40", "0." + "0" * 40 + "1"])
 def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
-    (error,) = score_table.find_sheet_errors(TABLE, sheet(FULL | {"T.1": given_}))
+    (error,) = score_table.find_sheet_errors(TABLE, build_sheet(FULL | {"T.1": given_}))
     assert isinstance(error, errors.PointsOutOfRange)
     assert error.facts["maximum"] == "4"
 
 
 def test_bonuses_and_deductions_left_out_count_nothing():
-    assert [line.code for line in completed()] == [one.code for one in TABLE.criteria]
-    assert total_of(completed()) == 100
+    assert [line.code for line in build_complete_sheet()] == [one.code for one in TABLE.criteria]
+    assert total_of(build_complete_sheet()) == 100
 
 
 def test_bonuses_count_up_to_the_tables_cap_and_deductions_are_taken_away():
-    assert total_of(completed(FULL | {"T.1": "4", "T.2": "3", "P.1": "1.5"})) == Decimal("103.5")
+    assert total_of(build_complete_sheet(FULL | {"T.1": "4", "T.2": "3", "P.1": "1.5"})) == Decimal("103.5")
 
 
 def test_a_total_never_falls_below_nothing():
-    assert total_of(completed({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})) == 0
+    assert total_of(build_complete_sheet({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})) == 0
 
 
 def test_evidence_is_required_only_where_the_table_asks_and_points_are_claimed():
-    bare = tuple(replace(line, evidence=()) for line in sheet())
+    bare = tuple(replace(line, evidence=()) for line in build_sheet())
     (error,) = score_table.find_missing_evidence(TABLE, bare)
     assert isinstance(error, errors.EvidenceMissing)
     assert error.facts == {"criterion": "I.1"}
-    nothing = tuple(replace(line, evidence=()) for line in sheet(FULL | {"I.1": "0"}))
+    nothing = tuple(replace(line, evidence=()) for line in build_sheet(FULL | {"I.1": "0"}))
     assert not list(score_table.find_missing_evidence(TABLE, nothing))
 
 
 def test_each_change_has_its_reason_beside_its_criterion():
-    before = [line.points for line in completed()]
+    before = [line.points for line in build_complete_sheet()]
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        score_table.describe_point_changes(TABLE, before, completed(lower, {"I.2": "x"}), "Sở Y tế")
+        score_table.describe_point_changes(TABLE, before, build_complete_sheet(lower, {"I.2": "x"}), "Sở Y tế")
     assert bare.value.facts == {"unit": "Sở Y tế", "criterion": "P.1", "before": "0.0", "after": "1.0"}
-    described = score_table.describe_point_changes(TABLE, before, completed(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế")
+    described = score_table.describe_point_changes(
+        TABLE, before, build_complete_sheet(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế"
+    )
     assert described == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
 
 def test_the_hash_of_a_sheet_covers_all_its_content():
-    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", 1, completed())
-    same = replace(one, lines=completed({"II.1": "19.50"} | FULL))
+    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", 1, build_complete_sheet())
+    same = replace(one, lines=build_complete_sheet({"II.1": "19.50"} | FULL))
     assert one.sha256 == same.sha256
     others = [
         replace(one, unit_id="b"),

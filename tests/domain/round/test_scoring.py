@@ -12,7 +12,7 @@ from suyton.domain.errors import DifferenceUnexplained, ScoreOutOfRange
 from suyton.domain.round import scores
 from suyton.domain.round.score_table import ScoreLine, SheetKind, list_top_scoring_units, sort_by_adopted_score
 from tests.domain import cases
-from tests.domain.cases import line
+from tests.domain.cases import build_score_line
 
 SCALE = scores.TotalScale(100)
 
@@ -24,17 +24,17 @@ def reckon(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> De
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
 def test_a_score_outside_the_table_is_refused(given_):
     with pytest.raises(ScoreOutOfRange):
-        reckon(SheetKind.SELF, line("a"), given_)
+        reckon(SheetKind.SELF, build_score_line("a"), given_)
 
 
 @pytest.mark.parametrize("given_", ["0", "97.5", "100", "100.00"])
 def test_a_score_within_the_table_is_taken_as_it_is_written(given_):
-    assert str(reckon(SheetKind.SELF, line("a"), given_)) == given_
+    assert str(reckon(SheetKind.SELF, build_score_line("a"), given_)) == given_
 
 
 @pytest.mark.parametrize(("kind", "same"), [(SheetKind.CROSS, "98.50"), (SheetKind.FINAL, "97")])
 def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, same):
-    checked = line("a", self_score="98.5", cross="97")
+    checked = build_score_line("a", self_score="98.5", cross="97")
     assert reckon(kind, checked, same) == Decimal(same)
     with pytest.raises(DifferenceUnexplained):
         reckon(kind, checked, "96", "  ")
@@ -42,7 +42,7 @@ def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, sam
 
 
 def test_another_self_score_voids_the_check_of_the_old_one():
-    scored = cases.build_round(scores=(line("a", self_score="95"), line("b")))
+    scored = cases.build_round(scores=(build_score_line("a", self_score="95"), build_score_line("b")))
     late = scores.build_total_only_sheet("a", Decimal(94), "late report")
     checked = scores.apply_cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
     assert (checked.line("a").latest, checked.line("a").cross_reason) == (94, "late report")
@@ -53,13 +53,18 @@ def test_another_self_score_voids_the_check_of_the_old_one():
 
 def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason():
     with pytest.raises(DifferenceUnexplained):
-        reckon(SheetKind.FINAL, line("a"), "0")
+        reckon(SheetKind.FINAL, build_score_line("a"), "0")
 
 
 def test_units_that_share_the_highest_score_are_all_top_scorers():
-    table = [line("a", final="90"), line("b", final="97.50"), line("c", final="97.5"), line("d")]
+    table = [
+        build_score_line("a", final="90"),
+        build_score_line("b", final="97.50"),
+        build_score_line("c", final="97.5"),
+        build_score_line("d"),
+    ]
     assert list_top_scoring_units(table) == {"b", "c"}
-    assert list_top_scoring_units([line("a"), line("b")]) == frozenset()
+    assert list_top_scoring_units([build_score_line("a"), build_score_line("b")]) == frozenset()
 
 
 tables = st.lists(st.decimals(0, 100, places=1), min_size=1, max_size=12).map(

@@ -24,18 +24,18 @@ from tests.domain.cases import (
     OTHER_UNIT,
     UNIT,
     apply_request,
-    award_rule,
-    ballot,
     build_act,
     build_actor,
+    build_award_rule,
+    build_ballot,
     build_ballot_rule,
     build_nomination,
+    build_nominations_in_bloc,
     build_round,
     build_rulebook,
+    build_score_line,
+    build_sitting,
     candidate,
-    line,
-    proposed,
-    sitting,
     tally_of,
 )
 
@@ -50,13 +50,13 @@ def test_n_is_the_number_of_the_body_that_sits():
 
 
 def test_a_body_in_which_nobody_sits_cannot_be_called():
-    empty = replace(sitting(), seats=(), body=Station.STANDING_COMMITTEE)
+    empty = replace(build_sitting(), seats=(), body=Station.STANDING_COMMITTEE)
     with pytest.raises(NoSeats):
         apply_request(empty, Convene(build_actor(Role.COUNCIL_SECRETARY)))
 
 
 def test_the_audit_log_records_which_body_was_called():
-    called = replace(sitting(), body=Station.STANDING_COMMITTEE)
+    called = replace(build_sitting(), body=Station.STANDING_COMMITTEE)
     step = apply_request(called, Convene(build_actor(Role.COUNCIL_SECRETARY)))
     assert step.state.stage is SittingStage.CONVENED
     assert step.entry.facts["body"] == "standing_committee"
@@ -87,7 +87,7 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
 def voted(yes: int, cast: int) -> Tally:
     """Four units vote on the flag of one candidate: quorum 3, threshold 4/5, so all four."""
     rules = {FLAG: build_ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
-    return tally_of(ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
+    return tally_of(build_ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
 
 
 @pytest.mark.parametrize(
@@ -109,8 +109,10 @@ def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
 
 
 def test_nobody_stands_in_for_a_top_scorer_who_lost():
-    scored = build_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
-    rules = build_rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
+    scored = build_round(
+        RoundStage.ADOPTED, (build_score_line(UNIT, final="98"), build_score_line(OTHER_UNIT, final="97"))
+    )
+    rules = build_rulebook(build_award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
     assert year.may_unit_be_candidate(scored, FLAG, UNIT, rules)
     assert not year.may_unit_be_candidate(scored, FLAG, OTHER_UNIT, rules)
 
@@ -118,7 +120,7 @@ def test_nobody_stands_in_for_a_top_scorer_who_lost():
 def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
     round_ = build_round(RoundStage.ADOPTED)
     for number in (1, 2):
-        opening = OpenBallot(LEADER, NOW + DAY, nominations=proposed())
+        opening = OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())
         round_ = apply_request(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
         round_ = year.record_ballot_tally(round_, voted(2, 2), build_act(SYSTEM_ACTOR, "Không đủ")).state

@@ -6,9 +6,9 @@ from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, buil
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
-from tests.domain.cases import DAY, LEADER, NOW, apply_request, build_round, proposed
+from tests.domain.cases import DAY, LEADER, NOW, apply_request, build_nominations_in_bloc, build_round
 from tests.domain.sitting.council_rules import RULES
-from tests.domain.sitting_cases import CONVENED, SECRETARY, members
+from tests.domain.sitting_cases import CONVENED, SECRETARY, list_member_ids
 
 MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
 
@@ -34,18 +34,18 @@ def test_the_audit_log_records_what_was_entered_and_nothing_else():
 
 def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
     adopted = build_round(RoundStage.ADOPTED)
-    request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
+    request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, build_nominations_in_bloc())
     step = apply_request(adopted, request)
     assert step.state.meeting == MET
     assert step.entry.facts["tellers"] == "Nguyễn Văn Đếm, Trần Thị Ghi"
-    silent = apply_request(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed()))
+    silent = apply_request(adopted, OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc()))
     assert silent.state.meeting is None
     assert not {"place", "tellers"} & set(silent.entry.facts)
 
 
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
 def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
-    present, until = members(there), NOW + 2 * DAY
+    present, until = list_member_ids(there), NOW + 2 * DAY
     presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
     step = apply_request(CONVENED, presence, RULES)
     assert step.state.meeting == kept

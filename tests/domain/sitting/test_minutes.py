@@ -23,14 +23,14 @@ from tests.domain.cases import (
     FLAG,
     NOW,
     apply_request,
-    award_rule,
-    ballot,
     build_act,
     build_actor,
+    build_award_rule,
+    build_ballot,
     build_ballot_rule,
     build_round,
     build_rulebook,
-    sitting,
+    build_sitting,
 )
 
 CHOICES = st.sampled_from(list(Choice))
@@ -39,7 +39,7 @@ SECRETARY = Seat("thu-ky", "Secretary", "secretary", votes=False)
 
 def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
     """A counted sitting of 15: who came, what the absent wrote, what the papers in the box say."""
-    case = sitting(SittingStage.VOTING)
+    case = build_sitting(SittingStage.VOTING)
     case = replace(
         case,
         agenda=case.agenda[:1],
@@ -54,7 +54,7 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
     )
     case = replace(case, opinions=written)
     votes = [{item.nomination_id: choice} for choice in papers[:present]]
-    box = ballot(
+    box = build_ballot(
         case.agenda,
         electorate=case.members,
         rules={FLAG: build_ballot_rule()},
@@ -103,7 +103,7 @@ def test_a_share_by_example(votes, of, shown):
 
 
 def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
-    case = sitting(SittingStage.VOTING)
+    case = build_sitting(SittingStage.VOTING)
     chair = Seat("chair-1", "The chair", "chair")
     case = replace(case, seats=(chair, *case.seats[1:]), present=("chair-1",))
     lines = tuple(
@@ -150,7 +150,7 @@ def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
 def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
-    rules = build_rulebook(award_rule(FLAG, bloc=replace(build_ballot_rule(), recusal=recusal)))
+    rules = build_rulebook(build_award_rule(FLAG, bloc=replace(build_ballot_rule(), recusal=recusal)))
     (one,) = build_round_minutes(counted, rules).lines
     assert (one.of, one.hundredths) == share
 

@@ -22,12 +22,12 @@ from suyton.domain.sitting.requests import (
 )
 from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Aside, Sitting, StandIn
-from tests.domain.cases import NOW, apply_request, build_act, build_document, build_rulebook, member
-from tests.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, members
+from tests.domain.cases import NOW, apply_request, build_act, build_council_member, build_document, build_rulebook
+from tests.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, list_member_ids
 
 BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
 FIRST, SECOND = EVERY_YES
-M12, M13, M14, M15 = members(15)[11:]
+M12, M13, M14, M15 = list_member_ids(15)[11:]
 
 
 def vote_on(case: Sitting, item: str) -> Sitting:
@@ -35,15 +35,15 @@ def vote_on(case: Sitting, item: str) -> Sitting:
     return items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
-def attend(case: Sitting, *present: str) -> Sitting:
+def correct_presence(case: Sitting, *present: str) -> Sitting:
     return apply_request(case, CorrectPresence(SECRETARY, present)).state
 
 
-def answer(case: Sitting, number: int, choice: Choice = Choice.YES) -> Sitting:
-    return apply_request(case, GiveOpinion(member(number), dict.fromkeys(EVERY_YES, choice))).state
+def give_written_opinion(case: Sitting, number: int, choice: Choice = Choice.YES) -> Sitting:
+    return apply_request(case, GiveOpinion(build_council_member(number), dict.fromkeys(EVERY_YES, choice))).state
 
 
-def entry(member_id: str, scan: str = "a") -> RecordOpinion:
+def build_opinion_entry(member_id: str, scan: str = "a") -> RecordOpinion:
     return RecordOpinion(SECRETARY, member_id, EVERY_YES, build_document("written_opinion", scan))
 
 
@@ -58,66 +58,70 @@ def unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
 
 
 def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
-    case = attend(vote_on(BY_ITEM, FIRST), *members(11), M13, M14)
+    case = correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(11), M13, M14)
     assert unanswered_by_member(case) == {M12: [SECOND], M13: [FIRST], M14: [FIRST], M15: [FIRST, SECOND]}
     for number in (12, 13, 14, 15):
-        case = answer(case, number)
+        case = give_written_opinion(case, number)
     assert unanswered_by_member(case) == {}
     assert vote_entitlement.list_accounts_with_opinion(case, FIRST) == (M13, M14, M15)
     assert vote_entitlement.list_accounts_with_opinion(case, SECOND) == (M12, M15)
     ballot = build_item_ballot(case, case.item_votes[0], build_rulebook())
-    assert tuple(one.id for one in ballot.roll) == members(12)
+    assert tuple(one.id for one in ballot.roll) == list_member_ids(12)
 
 
 def test_who_voted_on_every_item_and_leaves_is_not_asked():
-    case = attend(vote_on(vote_on(BY_ITEM, FIRST), SECOND), *members(11))
+    case = correct_presence(vote_on(vote_on(BY_ITEM, FIRST), SECOND), *list_member_ids(11))
     assert M12 not in unanswered_by_member(case)
     with pytest.raises(errors.AlreadyVoted):
-        answer(case, 12)
+        give_written_opinion(case, 12)
     with pytest.raises(errors.AlreadyVoted):
-        apply_request(case, entry(M12))
+        apply_request(case, build_opinion_entry(M12))
 
 
 def test_who_left_before_casting_a_paper_is_asked_about_that_item():
     case = vote_on(BY_ITEM, FIRST)
     case = vote_entitlement.record_item_non_voters(case, Turnout(case.ballot_id, 11, 12, (Voter(M12, ""),)))
     assert M12 not in unanswered_by_member(case)
-    assert unanswered_by_member(attend(case, *members(11)))[M12] == [FIRST, SECOND]
+    assert unanswered_by_member(correct_presence(case, *list_member_ids(11)))[M12] == [FIRST, SECOND]
 
 
 def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
-    case = attend(answer(attend(vote_on(BY_ITEM, FIRST), *members(13)), 13), *members(12))
+    case = correct_presence(
+        give_written_opinion(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(13)), 13), *list_member_ids(12)
+    )
     assert unanswered_by_member(case)[M13] == [SECOND]
-    assert M13 not in unanswered_by_member(attend(case, *members(13)))
-    case = answer(case, 13)
+    assert M13 not in unanswered_by_member(correct_presence(case, *list_member_ids(13)))
+    case = give_written_opinion(case, 13)
     assert [list(one.choices) for one in case.opinions] == [[FIRST], [SECOND]]
     with pytest.raises(errors.AlreadyVoted):
-        attend(case, *members(13))
+        correct_presence(case, *list_member_ids(13))
 
 
 def test_the_paper_of_a_stand_in_is_the_members_voice():
     sent = StandIn(M13, "deputy", "Deputy", "1/GUQ", NOW.date(), came=True)
-    case = attend(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *members(12))
+    case = correct_presence(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *list_member_ids(12))
     assert unanswered_by_member(case)[M13] == [SECOND]
-    assert vote_entitlement.list_accounts_with_opinion(answer(case, 13), SECOND) == (M13, "deputy")
+    assert vote_entitlement.list_accounts_with_opinion(give_written_opinion(case, 13), SECOND) == (M13, "deputy")
 
 
 def test_who_has_a_paper_in_a_box_is_never_left_out_of_the_electorate():
     rules = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
-    assert vote_entitlement.count_electorate(attend(vote_on(BY_ITEM, FIRST), *members(11)), rules) == 12
+    assert (
+        vote_entitlement.count_electorate(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(11)), rules) == 12
+    )
 
 
 def test_a_vote_stored_without_its_roll_gets_it_before_the_attendance_changes():
     case = vote_on(BY_ITEM, FIRST)
     stored = replace(case, item_votes=(replace(case.item_votes[0], off_roll=None),))
-    assert unanswered_by_member(attend(stored, *members(11)))[M12] == [SECOND]
+    assert unanswered_by_member(correct_presence(stored, *list_member_ids(11)))[M12] == [SECOND]
 
 
 def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_counts_each_once():
-    correction = CorrectPresence(SECRETARY, (*members(11), M13), asks_absent_only=True)
+    correction = CorrectPresence(SECRETARY, (*list_member_ids(11), M13), asks_absent_only=True)
     case = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
     assert list(unanswered_by_member(case)) == [M12, M14, M15]
-    case = answer(case, 12)
+    case = give_written_opinion(case, 12)
     assert list(unanswered_by_member(case)) == [M14, M15]
     assert items.list_item_opinion_choices(case, FIRST) == ()
 
@@ -127,20 +131,20 @@ def notified(before: Sitting, request) -> list[tuple[str, str]]:
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
-    entered = apply_request(VOTING, entry(M13)).state
-    assert notified(entered, GiveOpinion(member(13), EVERY_YES)) == []
-    case = answer(entered, 13, Choice.NO)
+    entered = apply_request(VOTING, build_opinion_entry(M13)).state
+    assert notified(entered, GiveOpinion(build_council_member(13), EVERY_YES)) == []
+    case = give_written_opinion(entered, 13, Choice.NO)
     assert [(one.paper, one.agreed) for one in case.opinions] == [(None, frozenset())]
     with pytest.raises(errors.AlreadyVoted):
-        apply_request(case, entry(M13))
+        apply_request(case, build_opinion_entry(M13))
     with pytest.raises(errors.NoOpinionEntered):
         apply_request(case, RemoveOpinion(SECRETARY, M13, "wrong member"))
 
 
 def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both():
-    assert notified(VOTING, entry(M13)) == [("opinion_entered", M13)]
-    one = apply_request(VOTING, entry(M13)).state
-    both = apply_request(one, entry(M14, "b")).state
+    assert notified(VOTING, build_opinion_entry(M13)) == [("opinion_entered", M13)]
+    one = apply_request(VOTING, build_opinion_entry(M13)).state
+    both = apply_request(one, build_opinion_entry(M14, "b")).state
     removal = RemoveOpinion(SECRETARY, M13, "wrong member")
     assert notified(both, removal) == [("opinion_removed", M13)]
     assert list(unanswered_by_member(apply_request(both, removal).state)) == [M13, M15]
@@ -148,17 +152,19 @@ def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both()
 
 
 def test_a_member_who_comes_votes_in_place_of_the_entered_opinion():
-    entered = apply_request(VOTING, entry(M13)).state
-    assert attend(entered, *members(13)).opinions == ()
-    assert notified(entered, CorrectPresence(SECRETARY, members(13))) == [("opinion_removed", M13)]
+    entered = apply_request(VOTING, build_opinion_entry(M13)).state
+    assert correct_presence(entered, *list_member_ids(13)).opinions == ()
+    assert notified(entered, CorrectPresence(SECRETARY, list_member_ids(13))) == [("opinion_removed", M13)]
 
 
 def test_one_scan_does_not_serve_two_members():
-    entered = apply_request(VOTING, entry(M13)).state
+    entered = apply_request(VOTING, build_opinion_entry(M13)).state
     with pytest.raises(errors.ScanOfAnotherMember):
-        entry(M14).check_before_accepting(entered, NOW)
-    entry(M14, "b").check_before_accepting(entered, NOW)
-    entry(M14).check_before_accepting(apply_request(entered, RemoveOpinion(SECRETARY, M13, "slip")).state, NOW)
+        build_opinion_entry(M14).check_before_accepting(entered, NOW)
+    build_opinion_entry(M14, "b").check_before_accepting(entered, NOW)
+    build_opinion_entry(M14).check_before_accepting(
+        apply_request(entered, RemoveOpinion(SECRETARY, M13, "slip")).state, NOW
+    )
 
 
 def test_the_office_cannot_set_an_item_aside_as_withdrawn():

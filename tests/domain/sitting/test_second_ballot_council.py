@@ -15,45 +15,67 @@ from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.units.organisation import Council, Seat
-from tests.domain.cases import DAY, MERIT, NOW, apply_request, award_rule, ballot, build_act, build_rulebook, member
+from tests.domain.cases import (
+    DAY,
+    MERIT,
+    NOW,
+    apply_request,
+    build_act,
+    build_award_rule,
+    build_ballot,
+    build_council_member,
+    build_rulebook,
+)
 from tests.domain.sitting_cases import SECRETARY, VOTING
-from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, results, rule_of, second_count
+from tests.domain.tied_cases import (
+    ELECTORATE,
+    SLATE,
+    A,
+    B,
+    C,
+    build_tie_rule,
+    count_first_ballot,
+    list_results,
+    second_count,
+)
 
-COUNCIL_BOOK = build_rulebook(award_rule(MERIT, council=rule_of(1)))
-CHAIR = member(1)
-ABSENT = member(13)
+COUNCIL_BOOK = build_rulebook(build_award_rule(MERIT, council=build_tie_rule(1)))
+CHAIR = build_council_member(1)
+ABSENT = build_council_member(13)
 
 
-def tied_sitting() -> Sitting:
+def build_tied_sitting() -> Sitting:
     """The chair and eleven others are there; one of the absent has answered in writing."""
     first_seat, *others = VOTING.seats
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
     voting = apply_request(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.record_sitting_tally(voting, first(rule_of(1)), build_act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(voting, count_first_ballot(build_tie_rule(1)), build_act(SYSTEM_ACTOR)).state
 
 
-def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
+def hold_second_ballot(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
     return apply_request(meeting, of_sitting.HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
 
 
 def test_only_whoever_chairs_has_those_tied_voted_on_again():
-    tied = tied_sitting()
+    tied = build_tied_sitting()
     assert [(task.act, task.account_id) for task in council.list_open_tasks(tied)] == [
         ("hold_second_ballot", "uy-vien-01")
     ]
     with pytest.raises(errors.NotInTheChair):
-        hold_at(tied, member(2))
+        hold_second_ballot(tied, build_council_member(2))
     with pytest.raises(errors.SecondBallotDue):
         apply_request(tied, of_sitting.BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
-    held = hold_at(tied)
+    held = hold_second_ballot(tied)
     assert (held.stage, held.ballot_id) == (SittingStage.VOTING, f"{tied.id}.again1")
 
 
 def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_the_posts():
-    tied = tied_sitting()
+    tied = build_tied_sitting()
     seats = (*tied.seats, Seat("uy-vien-16", "Newcomer", "member"))
-    people = {one.account_id: one for one in map(member, (1, 2, 13, 16))}  # two attended, one was absent, one is new
+    people = {
+        one.account_id: one for one in map(build_council_member, (1, 2, 13, 16))
+    }  # two attended, one was absent, one is new
     for chair, vice_chair, leaver in product(people, repeat=3):
         posts = Council(tied.council_id, "", "", "", seats).with_posts("", chair, [vice_chair], ())
         today = replace(posts, seats=tuple(one for one in posts.seats if one.account_id != leaver))
@@ -68,7 +90,7 @@ def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_th
 
 
 def test_the_absent_are_asked_again_on_those_tied_alone():
-    held = hold_at(tied_sitting())
+    held = hold_second_ballot(build_tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
     assert "uy-vien-13" in [task.account_id for task in council.list_open_tasks(held)]
     with pytest.raises(errors.BallotPaperHasUnknownNames):
@@ -79,34 +101,36 @@ def test_the_absent_are_asked_again_on_those_tied_alone():
 
 
 def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
-    held = hold_at(tied_sitting())
+    held = hold_second_ballot(build_tied_sitting())
     with pytest.raises(errors.ItemCounted):
         apply_request(held, of_sitting.SetAsideItem(SECRETARY, A, Aside.PUT_OFF, "later"))
 
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
-    held = hold_at(tied_sitting())
+    held = hold_second_ballot(build_tied_sitting())
     tally = second_count(held.second, held.ballot_id, (8, 6))
     over = council.record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
-    assert results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
+    assert list_results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
 
 
 @pytest.mark.parametrize("is_opened", [True, False])
 def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
-    held = apply_request(hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
+    held = apply_request(
+        hold_second_ballot(build_tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO})
+    )
     assert held.state.second
-    box = ballot(held.state.second.slate, electorate=ELECTORATE)
+    box = build_ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = tally_ballot(replace(box, id=held.state.ballot_id), ())
     if is_opened:
         void = council.record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
     else:
         void = council.void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
-    assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, tied_sitting().tally, ())
+    assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, build_tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
-    signals = outcomes.list_acts_on_count(void, first(rule_of(1)))
+    signals = outcomes.list_acts_on_count(void, count_first_ballot(build_tie_rule(1)))
     assert [(name, one.act) for name, one in signals] == [(B, "note_tie"), (C, "note_tie")]
-    once_more = hold_at(void)
+    once_more = hold_second_ballot(void)
     assert once_more.ballot_id == f"{void.id}.again2"
     assert len(once_more.first_opinions) == 1

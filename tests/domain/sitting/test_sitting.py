@@ -24,12 +24,12 @@ from tests.domain.cases import (
     apply_request,
     build_act,
     build_actor,
+    build_council_member,
     build_nomination,
-    member,
-    sitting,
+    build_sitting,
 )
 from tests.domain.sitting.council_rules import RULES
-from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, members
+from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, list_member_ids
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before():
@@ -41,24 +41,24 @@ def test_a_sitting_is_opened_on_its_day_and_not_before():
     request.check_before_accepting(after_midnight, after_midnight.meets_at - HOUR / 2)
 
 
-def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
+def record_presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
     request = of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY)
     return apply_request(case, request, RULES)
 
 
 def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
-    entry = apply_request(sitting(), of_sitting.Convene(SECRETARY)).entry
+    entry = apply_request(build_sitting(), of_sitting.Convene(SECRETARY)).entry
     assert (entry.facts["members"], entry.facts["founding_decision"]) == ("15", "1/QĐ")
     with pytest.raises(errors.NoCandidates):
-        apply_request(replace(sitting(), agenda=()), of_sitting.Convene(SECRETARY))
+        apply_request(replace(build_sitting(), agenda=()), of_sitting.Convene(SECRETARY))
     with pytest.raises(errors.DeadlineInPast):
-        apply_request(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
+        apply_request(replace(build_sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
 
 
 def test_with_the_quorum_the_vote_opens_for_those_present():
-    opened = presence(CONVENED, members(12)).state
+    opened = record_presence(CONVENED, list_member_ids(12)).state
     assert (opened.stage, opened.ballot_id) == (SittingStage.VOTING, "s-1.b1")
-    assert [voter.id for voter in opened.roll] == list(members(12))
+    assert [voter.id for voter in opened.roll] == list(list_member_ids(12))
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14", "uy-vien-15"]
 
 
@@ -69,24 +69,24 @@ def test_the_strictest_award_on_the_agenda_sets_the_quorum():
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
-    step = presence(CONVENED, members(11))
+    step = record_presence(CONVENED, list_member_ids(11))
     put_off = step.state
     assert (put_off.stage, put_off.meets_at) == (SittingStage.CONVENED, NOW + 7 * DAY)
     assert (put_off.times_postponed, put_off.stage_since) == (1, NOW)
     assert step.entry.tag == "council:sitting:quorum_missed"
     assert step.entry.facts["present"] == "11"
-    assert presence(put_off, members(12)).state.ballot_id == "s-1.b2"
+    assert record_presence(put_off, list_member_ids(12)).state.ballot_id == "s-1.b2"
 
 
 def test_a_member_written_down_twice_is_there_once():
-    assert presence(CONVENED, members(11) + members(1)).state.times_postponed == 1
-    opened = presence(CONVENED, members(12) + members(1)).state
+    assert record_presence(CONVENED, list_member_ids(11) + list_member_ids(1)).state.times_postponed == 1
+    opened = record_presence(CONVENED, list_member_ids(12) + list_member_ids(1)).state
     assert len(opened.present) == 12
 
 
 def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
     def recorded(came: int) -> Step[Sitting]:
-        return apply_request(CONVENED, of_sitting.RecordPresence(SECRETARY, members(came), NOW + DAY), RULES)
+        return apply_request(CONVENED, of_sitting.RecordPresence(SECRETARY, list_member_ids(came), NOW + DAY), RULES)
 
     assert recorded(12).state.stage is SittingStage.VOTING
     with pytest.raises(errors.NewTimeMissing) as refusal:
@@ -96,12 +96,12 @@ def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
 
 def test_someone_without_a_seat_cannot_be_present():
     with pytest.raises(errors.NotASeat) as refusal:
-        presence(CONVENED, (*members(12), "a-guest"))
+        record_presence(CONVENED, (*list_member_ids(12), "a-guest"))
     assert refusal.value.facts == {"names": "a-guest"}
 
 
 def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
-    request = of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY)
+    request = of_sitting.RecordPresence(build_council_member(1), ("a-guest",), NOW + DAY, NOW + DAY)
     with pytest.raises(errors.NotAuthorised):
         apply_request(CONVENED, request, RULES)
 
@@ -113,12 +113,12 @@ def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
             empty, item.nomination_id, build_act(SYSTEM_ACTOR, "withdrawn")
         ).state
     with pytest.raises(errors.NoCandidates):
-        presence(empty, members(15))
+        record_presence(empty, list_member_ids(15))
     assert apply_request(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
 def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
-    return apply_request(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
+    return apply_request(case, of_sitting.GiveOpinion(build_council_member(number), choices, "in writing"), RULES).state
 
 
 def test_an_absent_member_answers_in_writing_once():
@@ -155,7 +155,7 @@ def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
 
 def test_an_opinion_at_the_closing_is_too_late():
     with pytest.raises(errors.BallotClosed):
-        apply_request(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
+        apply_request(VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
 
 
 def test_the_vote_is_kept_open_longer_but_never_shortened():
@@ -181,7 +181,7 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
 
 
 def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
-    given = apply_request(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
+    given = apply_request(VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES, "in writing"), RULES)
     assert given.entry.facts == {}
     assert given.entry.reason == ""
 
@@ -197,19 +197,19 @@ def test_the_secretary_is_awaited_at_the_sitting():
     (task,) = council.list_open_tasks(CONVENED)
     assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
     assert task.until == CONVENED.meets_at
-    assert council.list_open_tasks(sitting(SittingStage.CONCLUDED)) == ()
+    assert council.list_open_tasks(build_sitting(SittingStage.CONCLUDED)) == ()
 
 
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
-    there = replace(VOTING, present=members(13))
+    there = replace(VOTING, present=list_member_ids(13))
     voted = give_opinion(give_opinion(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = tally_ballot(sitting_ballot.build_council_ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
     missed = council.record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
-    reopened = presence(missed, members(13)).state
+    reopened = record_presence(missed, list_member_ids(13)).state
     assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)
 
 
@@ -220,7 +220,7 @@ def waiting(name: str) -> Nomination:
 
 
 def test_what_is_added_comes_last_and_no_number_changes():
-    convened = apply_request(sitting(), of_sitting.Convene(SECRETARY)).state
+    convened = apply_request(build_sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
     aside = apply_request(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
     added = apply_request(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
@@ -228,19 +228,19 @@ def test_what_is_added_comes_last_and_no_number_changes():
     back = apply_request(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
-    voting = presence(back, members(12)).state
+    voting = record_presence(back, list_member_ids(12)).state
     with pytest.raises(errors.ListVotedOn):
         apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
 
 
 def test_who_came_late_votes_and_who_answered_stays_away():
-    there = members(12)
-    voting = presence(CONVENED, there).state
+    there = list_member_ids(12)
+    voting = record_presence(CONVENED, there).state
     late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]
     assert late.entry.facts["came"] == "Member 13"
     with pytest.raises(errors.QuorumLost):
         apply_request(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
-    answered = apply_request(voting, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES).state
+    answered = apply_request(voting, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), RULES).state
     with pytest.raises(errors.AlreadyVoted):
         apply_request(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)

@@ -22,7 +22,7 @@ BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
 FIRST, SECOND = (item.nomination_id for item in VOTING.agenda)
 
 
-def aside(case: Sitting, nomination: str, way: Aside = Aside.PUT_OFF) -> Sitting:
+def set_item_aside(case: Sitting, nomination: str, way: Aside = Aside.PUT_OFF) -> Sitting:
     return apply_request(case, SetAsideItem(SECRETARY, nomination, way, "unclear")).state
 
 
@@ -36,12 +36,12 @@ def ended(case: Sitting) -> Sitting:
 
 @pytest.mark.parametrize("stage", [SittingStage.CONVENED, SittingStage.VOTING])
 def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage):
-    after = aside(replace(VOTING, stage=stage), FIRST)
+    after = set_item_aside(replace(VOTING, stage=stage), FIRST)
     assert [item.nomination_id for item in after.agenda] == [SECOND]
     (gone,) = after.set_aside
     assert (gone.item.nomination_id, gone.way, gone.reason) == (FIRST, Aside.PUT_OFF, "unclear")
     with pytest.raises(errors.ItemUnknown):
-        aside(after, FIRST)
+        set_item_aside(after, FIRST)
 
 
 def test_an_item_that_is_held_names_the_matter():
@@ -49,21 +49,21 @@ def test_an_item_that_is_held_names_the_matter():
     step = apply_request(VOTING, held)
     assert step.state.set_aside[0].cause is HoldCause.COMPLAINT
     assert step.entry.facts == {"nomination": FIRST, "way": "held"}
-    assert aside(VOTING, FIRST, Aside.HELD).set_aside[0].cause is HoldCause.INSPECTION
-    assert aside(VOTING, FIRST).set_aside[0].cause is None
+    assert set_item_aside(VOTING, FIRST, Aside.HELD).set_aside[0].cause is HoldCause.INSPECTION
+    assert set_item_aside(VOTING, FIRST).set_aside[0].cause is None
 
 
 def test_what_is_being_counted_can_no_longer_be_set_aside():
     with pytest.raises(errors.ItemCounted):
         apply_request(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
     with pytest.raises(errors.ItemCounted):
-        aside(ended(opened(BY_ITEM, FIRST)), FIRST)
+        set_item_aside(ended(opened(BY_ITEM, FIRST)), FIRST)
 
 
 def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one():
     case = replace(VOTING, stage=SittingStage.CONVENED)
     assert not sitting_items.is_whole_agenda_set_aside(case)
-    empty = aside(aside(case, FIRST), SECOND)
+    empty = set_item_aside(set_item_aside(case, FIRST), SECOND)
     assert sitting_items.is_whole_agenda_set_aside(empty)
     with pytest.raises(errors.NoCandidates):
         apply_request(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
@@ -90,7 +90,7 @@ def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
 
 
 def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():
-    case = aside(opened(BY_ITEM, FIRST), FIRST)
+    case = set_item_aside(opened(BY_ITEM, FIRST), FIRST)
     assert case.item_votes == ()
     assert opened(case, SECOND).ballot_id == "s-1.i2"
 

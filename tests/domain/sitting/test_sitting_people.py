@@ -13,8 +13,17 @@ from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Guest, Sitting
 from suyton.domain.units.organisation import Council, Seat
-from tests.domain.cases import COUNCIL, DAY, NOW, apply_request, build_actor, build_document, build_rulebook, member
-from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
+from tests.domain.cases import (
+    COUNCIL,
+    DAY,
+    NOW,
+    apply_request,
+    build_actor,
+    build_council_member,
+    build_document,
+    build_rulebook,
+)
+from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, list_member_ids
 
 ALLOWED = replace(build_rulebook(), stand_ins=StandIns.ALLOWED)
 SENT = of_sitting.RecordStandIn(
@@ -22,36 +31,36 @@ SENT = of_sitting.RecordStandIn(
 )
 
 
-def record(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
+def apply_to_sitting(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
     return apply_request(case, sent, ALLOWED).state
 
 
-def attend(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting:
+def record_presence(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting:
     there = of_sitting.RecordPresence(SECRETARY, came, NOW + 2 * DAY, NOW + 7 * DAY, guests)
     return apply_request(case, there, ALLOWED).state
 
 
 def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
-    opened = attend(record(CONVENED), *members(12), "pho-15")
-    assert [voter.id for voter in opened.roll] == [*members(12), "pho-15"]
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12), "pho-15")
+    assert [voter.id for voter in opened.roll] == [*list_member_ids(12), "pho-15"]
     assert (opened.members, len(opened.present)) == (15, 12)
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
     with pytest.raises(errors.NotAbsent):
-        apply_request(opened, of_sitting.GiveOpinion(member(15), EVERY_YES), ALLOWED)
+        apply_request(opened, of_sitting.GiveOpinion(build_council_member(15), EVERY_YES), ALLOWED)
 
 
 def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
-    opened = attend(record(CONVENED), *members(12))
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12))
     assert [seat.account_id for seat in opened.absent][-1] == "uy-vien-15"
     assert opened.standing_in == ()
 
 
 def test_a_stand_in_counts_for_the_quorum():
     quorum = CONVENED.members * 2 // 3  # ten of fifteen
-    one_too_few = members(quorum - 1)
-    assert attend(CONVENED, *one_too_few).times_postponed == 1
-    with_stand_in = record(CONVENED, replace(SENT, member_id="uy-vien-15", account_id="pho-15"))
-    assert attend(with_stand_in, *one_too_few, "pho-15").stage is SittingStage.VOTING
+    one_too_few = list_member_ids(quorum - 1)
+    assert record_presence(CONVENED, *one_too_few).times_postponed == 1
+    with_stand_in = apply_to_sitting(CONVENED, replace(SENT, member_id="uy-vien-15", account_id="pho-15"))
+    assert record_presence(with_stand_in, *one_too_few, "pho-15").stage is SittingStage.VOTING
 
 
 def test_nobody_may_be_sent_unless_the_pack_allows_it():
@@ -62,28 +71,28 @@ def test_nobody_may_be_sent_unless_the_pack_allows_it():
 @pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
 def test_a_stand_in_needs_the_written_appointment(changed):
     with pytest.raises(errors.StandInIncomplete):
-        record(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
+        apply_to_sitting(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
 
 
 def test_one_person_has_one_vote():
     with pytest.raises(errors.StandInHasSeat):
-        record(CONVENED, replace(SENT, account_id="uy-vien-01"))
+        apply_to_sitting(CONVENED, replace(SENT, account_id="uy-vien-01"))
     with pytest.raises(errors.StandInHasSeat):
-        record(record(CONVENED), replace(SENT, member_id="uy-vien-14"))
+        apply_to_sitting(apply_to_sitting(CONVENED), replace(SENT, member_id="uy-vien-14"))
     with pytest.raises(errors.MemberIsPresent):
-        attend(record(CONVENED), *members(15), "pho-15")
+        record_presence(apply_to_sitting(CONVENED), *list_member_ids(15), "pho-15")
     with pytest.raises(errors.NotASeat):
-        record(CONVENED, replace(SENT, member_id="nobody"))
+        apply_to_sitting(CONVENED, replace(SENT, member_id="nobody"))
 
 
 def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
     other = replace(SENT, account_id="pho-khac", name="Another")
-    assert [one.name for one in record(record(CONVENED), other).stand_ins] == ["Another"]
+    assert [one.name for one in apply_to_sitting(apply_to_sitting(CONVENED), other).stand_ins] == ["Another"]
 
 
 def test_a_letter_lasts_until_the_member_leaves_or_the_stand_in_becomes_a_member():
     council = Council(COUNCIL, "Council", CONVENED.province_id, "1", CONVENED.seats)
-    case = record(CONVENED, replace(SENT, council=council))
+    case = apply_to_sitting(CONVENED, replace(SENT, council=council))
     assert case.with_seats_of(council).stand_ins == case.stand_ins
     assert case.with_seats_of(replace(council, seats=council.seats[:-1])).stand_ins == ()
     joined = case.with_seats_of(replace(council, seats=(*council.seats, Seat("pho-15", "Deputy 15", "member"))))
@@ -102,7 +111,7 @@ def test_the_appointment_and_who_came_are_in_the_audit_log():
     step = apply_request(CONVENED, SENT, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
-    came, until = (*members(12), "pho-15"), NOW + 2 * DAY
+    came, until = (*list_member_ids(12), "pho-15"), NOW + 2 * DAY
     there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
     opened = apply_request(step.state, there, ALLOWED)
     assert opened.entry.facts["stand_ins"] == "Deputy 15 (Member 15)"
@@ -112,23 +121,23 @@ def test_the_appointment_and_who_came_are_in_the_audit_log():
 def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
     secretary = Seat("thu-ky", "Secretary", "secretary", votes=False)
     case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
-    opened = attend(case, *members(12), "thu-ky", guests=(Guest("The press"),))
+    opened = record_presence(case, *list_member_ids(12), "thu-ky", guests=(Guest("The press"),))
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
     who = build_actor(Role.COUNCIL_MEMBER, account_id="thu-ky")
     with pytest.raises(errors.NotASeat):
         apply_request(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
-    alone = attend(case, *members(9), "thu-ky")
+    alone = record_presence(case, *list_member_ids(9), "thu-ky")
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
 
 def test_a_secretary_who_is_a_member_votes():
     seats = (replace(CONVENED.seats[0], post="secretary"), *CONVENED.seats[1:])
-    opened = attend(replace(CONVENED, seats=seats), *members(12))
+    opened = record_presence(replace(CONVENED, seats=seats), *list_member_ids(12))
     assert opened.roll[0].id == "uy-vien-01"
 
 
 def test_a_member_may_have_a_differing_opinion_on_record_but_an_outsider_may_not():
-    opened = attend(record(CONVENED), *members(12), "pho-15")
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12), "pho-15")
     item = opened.agenda[0].nomination_id
 
     def differ(number: int | str, text: str, on: str = "") -> Sitting:

@@ -9,17 +9,19 @@ from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.sitting import requests
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import list_open_tasks, record_withdrawal
-from tests.domain.cases import MERIT, NOW, apply_request, award_rule, build_act, build_document, build_rulebook
-from tests.domain.sitting_cases import CONVENED, SECRETARY, members
-from tests.domain.tied_cases import SLATE, A, B, C, D, first, rule_of
+from tests.domain.cases import MERIT, NOW, apply_request, build_act, build_award_rule, build_document, build_rulebook
+from tests.domain.sitting_cases import CONVENED, SECRETARY, list_member_ids
+from tests.domain.tied_cases import SLATE, A, B, C, D, build_tie_rule, count_first_ballot
 
-TWO_PLACES = rule_of(times=1)
-RULES = build_rulebook(award_rule(MERIT, council=TWO_PLACES))
+TWO_PLACES = build_tie_rule(times=1)
+RULES = build_rulebook(build_award_rule(MERIT, council=TWO_PLACES))
 CHAIRED = replace(CONVENED, agenda=SLATE, seats=(replace(CONVENED.seats[0], post="chair"), *CONVENED.seats[1:]))
 
 
 def build_tied_sitting(votes):
-    return replace(CHAIRED, stage=SittingStage.TIED, tally=first(TWO_PLACES, votes), meets_at=NOW, closes_at=NOW)
+    return replace(
+        CHAIRED, stage=SittingStage.TIED, tally=count_first_ballot(TWO_PLACES, votes), meets_at=NOW, closes_at=NOW
+    )
 
 
 def withdraw(sitting, *nomination_ids):
@@ -31,7 +33,9 @@ def withdraw(sitting, *nomination_ids):
 
 def enter_paper_count(sitting, *nomination_ids):
     votes = tuple(PaperVotes(one, yes=15) for one in nomination_ids)
-    request = requests.EnterPaperCount(SECRETARY, NOW, 15, votes, members(15), minutes=build_document("minutes"))
+    request = requests.EnterPaperCount(
+        SECRETARY, NOW, 15, votes, list_member_ids(15), minutes=build_document("minutes")
+    )
     return apply_request(sitting, request, RULES).state
 
 

@@ -17,8 +17,8 @@ from suyton.domain.nomination.procedure import NominationStage
 from tests.domain import cases
 from tests.explorer.moves.base import CHAIRMAN, CLERK, OFFICE, PAPER, SIGNER, by_user, by_workflow
 
-ASSIGNMENT = cases.assignment(until=None)
-BLANK = replace(cases.decision(), award_id=cases.MERIT)
+ASSIGNMENT = cases.build_assignment(until=None)
+BLANK = replace(cases.build_decision(), award_id=cases.MERIT)
 
 
 def list_drafts(world):

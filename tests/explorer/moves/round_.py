@@ -9,7 +9,7 @@ from suyton.domain.round import ballot, count, leading, paper_vote, requests, sh
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION, RoundAct, RoundStage
 from suyton.domain.round.score_table import Check, FinalScore, FinalSheet
 from tests.domain.cases import DEPUTY_UNIT, LEADER_UNIT, MERIT, OTHER_UNIT, UNIT
-from tests.domain.score_tables import FULL, TABLE, sheet
+from tests.domain.score_tables import FULL, TABLE, build_sheet
 from tests.explorer.moves import votes
 from tests.explorer.moves.base import LEADER, LONG, OFFICE, PAPER, build_unit_officer, by_user, by_workflow
 
@@ -51,8 +51,8 @@ def _list_scoring_moves(world, case):
     yield by_user(case, requests.AssignChecks(LEADER, (Check(UNIT, OTHER_UNIT),)))
     yield by_user(case, requests.DisputeCheck(SCORED, UNIT, reason))
     if case.table:
-        lower = sheet(FULL | {"I.1": "50"}, {"I.1": reason})
-        yield by_user(case, sheets.SubmitSelfSheet(SCORED, UNIT, case.table.version, sheet()))
+        lower = build_sheet(FULL | {"I.1": "50"}, {"I.1": reason})
+        yield by_user(case, sheets.SubmitSelfSheet(SCORED, UNIT, case.table.version, build_sheet()))
         yield by_user(case, sheets.CrossCheckSheet(CHECKER, UNIT, OTHER_UNIT, case.table.version, lower))
     else:
         yield by_user(case, requests.SubmitSelfScore(SCORED, UNIT, Decimal(95)))
@@ -76,7 +76,9 @@ def _list_adoptions(world, case, nominations):
         points = {line.unit_id: 59 if line.unit_id == first.unit_id else 50 for line in case.scores}
         if case.table:
             reasons = dict.fromkeys(FULL, reason)
-            finals = (FinalSheet(unit, sheet(FULL | {"I.1": one}, reasons), reason) for unit, one in points.items())
+            finals = (
+                FinalSheet(unit, build_sheet(FULL | {"I.1": one}, reasons), reason) for unit, one in points.items()
+            )
             request = sheets.AdoptSheets(actor, case.table.version, tuple(finals), reason=reason, **looked_up)
         else:
             finals = (FinalScore(unit, Decimal(one), reason) for unit, one in points.items())

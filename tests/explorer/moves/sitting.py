@@ -14,8 +14,8 @@ from tests.domain import cases
 from tests.explorer.moves import votes
 from tests.explorer.moves.base import LONG, OFFICE, PAPER, SECRETARY, by_user, by_workflow
 
-CHAIR, ABSENTEE = cases.member(1), cases.member(3)
-EVERYBODY = tuple(cases.member(number).account_id for number in (1, 2, 3))
+CHAIR, ABSENTEE = cases.build_council_member(1), cases.build_council_member(3)
+EVERYBODY = tuple(cases.build_council_member(number).account_id for number in (1, 2, 3))
 ALL_BUT_ONE, STAND_IN = EVERYBODY[:2], "stand-in"
 
 
@@ -24,7 +24,7 @@ def list_convenings(world):
     waiting = _list_waiting_nominations(world)
     if not waiting or world.list_cases("sitting"):
         return
-    blank = cases.sitting(seats=3)
+    blank = cases.build_sitting(seats=3)
     sitting = replace(
         blank,
         id=str(world.now.date()),

@@ -12,7 +12,7 @@ from playwright.async_api import Page
 
 from api.features.list_import.people_import import SEATS
 from suyton.adapters.persistence.database import Database
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import saved
@@ -78,8 +78,8 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
     async with (
         running_dev_server() as server,
         run_service(server.client, tmp_path, fill=Database.migrate) as service,
-        window(browser, service.base_url) as first,
-        window(browser, service.base_url) as second,
+        open_window(browser, service.base_url) as first,
+        open_window(browser, service.base_url) as second,
     ):
         link = service.database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
         assert link is not None

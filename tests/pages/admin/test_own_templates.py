@@ -15,7 +15,7 @@ from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.papers.plain_papers import plain_paperwork
 
 pytestmark = pytest.mark.slow
@@ -56,7 +56,7 @@ async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncItera
         rulebooks=load_rule_packs(),
         client=await Client.connect(NO_SERVER, lazy=True),
     )
-    async with visit(app) as visitor:
+    async with open_http_client(app) as visitor:
         await sign_in(visitor, "so-noi-vu")
         yield visitor
 

@@ -11,7 +11,7 @@ from sqlalchemy import text
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from tests.factories.databases import set_up_province
-from tests.fixtures.browser import served, window
+from tests.fixtures.browser import open_window, serve_app
 from tests.fixtures.province import PASSWORD
 from tests.pages.signing_in import send_password
 from tests.support.in_process import build_app
@@ -35,7 +35,7 @@ async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     settings = app.state.container.settings
-    async with served(app) as url:
+    async with serve_app(app) as url:
         named = url.replace("127.0.0.1", "localhost")
         app.state.container = replace(app.state.container, settings=replace(settings, public_url=named))
         yield named
@@ -63,7 +63,7 @@ class Person:
 
 @pytest.fixture
 async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
-    async with window(browser, site, script=True) as page:
+    async with open_window(browser, site, script=True) as page:
         device = await page.context.new_cdp_session(page)
         await device.send("WebAuthn.enable")
         made = await device.send("WebAuthn.addVirtualAuthenticator", {"options": DEVICE})

@@ -13,7 +13,7 @@ from tests.fixtures.province import PASSWORD
 from tests.pages.admin.new_person import NEW
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 CHOSEN = "con mèo ngủ trên mái nhà"
 HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
@@ -124,5 +124,5 @@ async def test_people_get_all_that_is_stored_about_them_and_nothing_of_others(vi
 async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(registrar, tmp_path):
     again = Appointment(Role.ADMINISTRATOR, "bac-kan", registrar.now - timedelta(days=1))
     registrar.database.accounts.add_appointment("quan-tri", again)
-    async with visit(await build_app(registrar.database, tmp_path)) as visitor:
+    async with open_http_client(await build_app(registrar.database, tmp_path)) as visitor:
         assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.documents import DraftPaper
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.pages.hands import open_browser_as
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
@@ -28,7 +28,7 @@ async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -
     database = populated.database
     papers = rendered_papers(database.province_settings.find_province_and_settings)
     app = await build_app(database, tmp_path_factory.mktemp("store"), papers)
-    async with served(app) as url:
+    async with serve_app(app) as url:
         yield url
 
 

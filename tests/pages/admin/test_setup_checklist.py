@@ -3,9 +3,9 @@
 import pytest
 
 from suyton.domain.units.organisation import Unit
-from tests.pages.page_reading import open_page, send_through_review
+from tests.pages.page_reading import open_page, submit_through_review
 from tests.pages.signing_in import open_as
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.paper_sources import rendered_papers
 
 pytestmark = pytest.mark.slow
@@ -13,13 +13,15 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 async def visitor(registrar, tmp_path):
-    async with visit(await build_app(registrar.database, tmp_path / "store", rendered_papers())) as client:
+    async with open_http_client(await build_app(registrar.database, tmp_path / "store", rendered_papers())) as client:
         yield client
 
 
 async def test_confirming_the_default_letterhead_ticks_it_off(visitor):
     assert "Tỉnh đã xem và xác nhận" not in (await open_as(visitor, "quan-tri", "/tasks")).words
-    await send_through_review(visitor, (await open_page(visitor, "/provinces/bac-kan/office")).form("enter_office"), {})
+    await submit_through_review(
+        visitor, (await open_page(visitor, "/provinces/bac-kan/office")).form("enter_office"), {}
+    )
     assert "Tỉnh đã xem và xác nhận" in (await open_page(visitor, "/tasks")).words
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.factories.registrar import Registrar
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.pages.hands import open_browser_as
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
@@ -21,7 +21,7 @@ ISSUED = "/decisions/d-0"
 
 @pytest.fixture
 async def site(registrar: Registrar, tmp_path: Path) -> AsyncIterator[str]:
-    async with served(await build_app(registrar.database, tmp_path)) as url:
+    async with serve_app(await build_app(registrar.database, tmp_path)) as url:
         yield url
 
 

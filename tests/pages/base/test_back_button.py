@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.fixtures.browser import window
-from tests.pages.signing_in import enter
+from tests.fixtures.browser import open_window
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -25,8 +25,8 @@ async def leave_and_return(page):
 
 @pytest.mark.parametrize("script", [True, False])
 async def test_back_returns_from_a_refusal_and_from_a_confirmation_page(browser, site, script):
-    async with window(browser, site, script=script) as page:
-        await enter(page, "so-noi-vu")
+    async with open_window(browser, site, script=script) as page:
+        await sign_in_browser(page, "so-noi-vu")
         for reason, status in (("", 422), ("Có đơn tố cáo", 200)):
             await page.goto(f"{CASE}?try={status}#open_hold")
             await page.locator("#open_hold [name=cause]").select_option("inspection")
@@ -38,7 +38,7 @@ async def test_back_returns_from_a_refusal_and_from_a_confirmation_page(browser,
 
 
 async def test_back_returns_from_a_wrong_password(browser, site):
-    async with window(browser, site) as page:
+    async with open_window(browser, site) as page:
         await page.goto("/sign-in")
         await page.locator("[name=login]").fill("so-y-te")
         await page.locator("[name=password]").fill("not the password")

@@ -25,7 +25,7 @@ from tests.api.callers import build_auditor, read_problem, sign_in_client
 from tests.factories.blanks import blank_decision
 from tests.factories.registrar import FILE
 from tests.fixtures.province import get_this_year
-from tests.pages.page_reading import read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, read_page
 from tests.pages.signing_in import open_as
 from tests.pages.voting.results import pass_on_results
 from tests.support.invariants import list_violations
@@ -142,7 +142,7 @@ async def test_the_form_refuses_another_year_and_lets_the_user_change_it(site):
     papers = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
     files = {f"paper:{kind}": ("a.pdf", build_plain_pdf()) for kind in papers}
     typed = {"subject_kind": "collective", "achievement": "Dập lửa", "achieved_from": DECEMBER, "summary": "Tốt"}
-    typed = without_papers(form.untouched) | typed | {"review": "first"}
+    typed = drop_file_fields(form.untouched) | typed | {"review": "first"}
     refused = await site.visitor.post(form.action, data=typed, files=files)
     assert f"thuộc năm {YEAR - 1}, không thuộc năm {YEAR}" in read_page(refused.text).words
     assert 'type="hidden" name="year"' not in refused.text
@@ -290,7 +290,7 @@ async def test_a_deadline_that_the_previous_release_left_is_reported_until_the_d
 def convene_after_bloc_vote(site, unit_id, bloc_voted_at):
     """Take a case through a bloc's vote from paper to a sitting's agenda."""
     registrar = site.registrar
-    case = registrar.proposed(site.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
+    case = registrar.record_proposal(site.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
     case = registrar.process(case, NominationAct.PLACE_ON_SLATE)
     pass_on_results(registrar, [(case.id, build_paper_result(NominationAct.ACCLAIM, "round:2024.vhxh", bloc_voted_at))])
     case = registrar.appraise(registrar.process(site.read(case.id), NominationAct.REPORT))

@@ -4,9 +4,9 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from tests.fixtures.browser import served, window
+from tests.fixtures.browser import open_window, serve_app
 from tests.pages.recorded_acts import with_recorded_acts
-from tests.pages.signing_in import enter
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -18,8 +18,11 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 def open_as(app, browser, recorded):
     @asynccontextmanager
     async def open_as(login, url, *, script=False):
-        async with served(with_recorded_acts(app, recorded)) as site, window(browser, site, script=script) as page:
-            await enter(page, login)
+        async with (
+            serve_app(with_recorded_acts(app, recorded)) as site,
+            open_window(browser, site, script=script) as page,
+        ):
+            await sign_in_browser(page, login)
             await page.goto(url)
             yield page
 

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.wording import Wording
 from tests.pages.page_checks import PAGES
-from tests.pages.page_reading import read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, read_page
 from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
@@ -22,10 +22,10 @@ def read_summary(html):
     return unescape(sentence), {id_: unescape(text) for id_, text in re.findall(r'href="#([^"]+)">([^<]*)', lines)}
 
 
-async def test_an_empty_nomination_of_a_person_names_each_missing_field(clerk):
+async def test_an_empty_nomination_of_a_person_names_each_missing_field(recording_visitor):
     url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&subject_kind=individual"
-    form = (await open_as(clerk, "so-y-te", url)).form("propose")
-    answer = await clerk.post(form.action, data=without_papers(form.untouched | {"review": "first"}))
+    form = (await open_as(recording_visitor, "so-y-te", url)).form("propose")
+    answer = await recording_visitor.post(form.action, data=drop_file_fields(form.untouched | {"review": "first"}))
     _, lines = read_summary(answer.text)
     assert lines["propose-occupation"].startswith("Nhóm chức vụ: ")
     assert lines["propose-achievement"].startswith("Tên thành tích: ")
@@ -33,16 +33,16 @@ async def test_an_empty_nomination_of_a_person_names_each_missing_field(clerk):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("login", [one for one in PAGES if one != "-"])
-async def test_no_form_that_is_sent_empty_gets_an_error_without_a_label(clerk, login):
+async def test_no_form_that_is_sent_empty_gets_an_error_without_a_label(recording_visitor, login):
     nameless = [Wording.load().format_message("vi", f"fault.{one}") for one in NAMELESS_FAULTS]
-    await sign_in(clerk, login)
+    await sign_in(recording_visitor, login)
     unnamed = []
     for url in PAGES[login]:
-        html = (await clerk.get(url, follow_redirects=True)).text
+        html = (await recording_visitor.get(url, follow_redirects=True)).text
         never_empty = set(re.findall(r'(?:type="hidden"|<select id="\w+")\s+name="([^"]+)"', html))
         for form in (one for one in read_page(html).forms if one.method == "post" and "act" in one.fields):
             empty = {name: values for name, values in form.untouched.items() if name in never_empty}
-            answer = await clerk.post(form.action, data=empty)
+            answer = await recording_visitor.post(form.action, data=empty)
             if answer.status_code == 422:
                 sentence, lines = read_summary(answer.text)
                 unnamed += [(url, form.value("act"), one) for one in nameless if one in sentence]

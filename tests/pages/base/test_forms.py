@@ -25,7 +25,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.documents import DocumentReference
 
 
-def form(**fields: str) -> Form:
+def build_form(**fields: str) -> Form:
     return Form(FormData(list(fields.items())))
 
 
@@ -33,18 +33,18 @@ def form(**fields: str) -> Form:
     ("typed", "meant"), [("96,5", "96.5"), ("96.5", "96.5"), (" 100 ", "100"), ("0", "0"), ("97,25", "97.25")]
 )
 def test_a_score_may_have_a_comma_or_a_point(typed, meant):
-    assert form(score=typed).parse_score_field("score") == Decimal(meant)
+    assert build_form(score=typed).parse_score_field("score") == Decimal(meant)
 
 
 @pytest.mark.parametrize("typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"])
 def test_an_invalid_score_is_reported(typed):
     with pytest.raises(FormError) as error:
-        form(score=typed).parse_score_field("score")
+        build_form(score=typed).parse_score_field("score")
     assert error.value.code == "score_unreadable"
 
 
 def test_a_time_is_taken_as_vietnam_time():
-    assert form(until="2024-01-05T17:00").parse_datetime("until") == datetime(2024, 1, 5, 10, 0, tzinfo=UTC)
+    assert build_form(until="2024-01-05T17:00").parse_datetime("until") == datetime(2024, 1, 5, 10, 0, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
@@ -58,19 +58,19 @@ def test_a_time_is_taken_as_vietnam_time():
     ],
 )
 def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(typed, meant):
-    assert form(until=typed).parse_datetime("until") == meant
+    assert build_form(until=typed).parse_datetime("until") == meant
 
 
 def test_a_day_may_be_written_as_people_do():
     for typed in ("5/1/2024", "05.01.2024", "2024-01-05"):
-        assert form(on=typed).parse_date("on") == date(2024, 1, 5)
+        assert build_form(on=typed).parse_date("on") == date(2024, 1, 5)
     with pytest.raises(FormError) as error:
-        form(on="31/02/2024").parse_date("on")
+        build_form(on="31/02/2024").parse_date("on")
     assert (error.value.code, error.value.field) == ("day_unreadable", "on")
 
 
 def test_all_that_cannot_be_read_is_named_at_once():
-    typed = form(score="chín", until="mai", year="2024")
+    typed = build_form(score="chín", until="mai", year="2024")
     readers = {
         "score": lambda: typed.parse_score_field("score"),
         "year": lambda: typed.parse_whole_number("year"),
@@ -84,19 +84,19 @@ def test_all_that_cannot_be_read_is_named_at_once():
 @pytest.mark.parametrize("typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"])
 def test_an_invalid_time_is_reported(typed):
     with pytest.raises(FormError) as error:
-        form(until=typed).parse_datetime("until")
+        build_form(until=typed).parse_datetime("until")
     assert error.value.code == "time_unreadable"
 
 
 def test_a_form_without_the_sessions_token_is_not_from_here():
-    form(csrf="abc").check_csrf_and_text_limits("abc")
+    build_form(csrf="abc").check_csrf_and_text_limits("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormError):
-            form(csrf=wrong).check_csrf_and_text_limits("abc")
+            build_form(csrf=wrong).check_csrf_and_text_limits("abc")
 
 
 def test_an_unprintable_character_is_refused_and_located():
-    given = form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
+    given = build_form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
     with pytest.raises(FormError) as error:
         given.check_csrf_and_text_limits("abc")
     assert error.value.code == "text_unprintable"
@@ -107,14 +107,14 @@ def test_an_unprintable_character_is_refused_and_located():
 @pytest.mark.parametrize("typed", ["", "2024.5", "9" * 16, "9" * 5_000])
 def test_an_invalid_integer_is_reported(typed):
     with pytest.raises(FormError) as error:
-        form(year=typed).parse_whole_number("year")
+        build_form(year=typed).parse_whole_number("year")
     assert error.value.code == "number_unreadable"
 
 
 def test_a_form_without_a_key_is_refused():
-    assert form(key="k").idempotency_key == "k"
+    assert build_form(key="k").idempotency_key == "k"
     with pytest.raises(FormError):
-        _ = form().idempotency_key
+        _ = build_form().idempotency_key
 
 
 def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_out():
@@ -126,18 +126,18 @@ def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_ou
 
 def test_papers_saved_from_an_earlier_try_come_back_whole():
     paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
-    assert form(kept=serialize_file_reference_to_json(paper)).previously_stored_files == (paper,)
+    assert build_form(kept=serialize_file_reference_to_json(paper)).previously_stored_files == (paper,)
 
 
 def test_a_secret_is_never_shown_again():
-    sent = form(act="sign", key="k", reason="Sai tên", secret="4711", password="x")
+    sent = build_form(act="sign", key="k", reason="Sai tên", secret="4711", password="x")
     assert list(sent.user_entered_values) == [("reason", "Sai tên")]
 
 
 @pytest.mark.parametrize("forged", ["{}", "[]", "no json", '{"sha256": "x", "weight": 1}'])
 def test_forged_papers_are_refused(forged):
     with pytest.raises(FormError):
-        _ = form(kept=forged).previously_stored_files
+        _ = build_form(kept=forged).previously_stored_files
 
 
 @pytest.mark.parametrize(
@@ -188,7 +188,7 @@ SENT = {
 @example(typed="x" * 20_001)
 @example(typed="9" * 12 + "," + "9" * 8)
 def test_a_form_gives_nothing_that_api_clients_may_not_send(reader, typed):
-    sent = form(csrf="abc", said=typed)
+    sent = build_form(csrf="abc", said=typed)
     try:
         sent.check_csrf_and_text_limits("abc")
         value = getattr(sent, reader)("said")

@@ -8,10 +8,10 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
 from suyton.domain.nomination.procedure import NominationAct
-from tests.factories.populated import BY_TABLE, CHECKED
-from tests.fixtures.browser import served, window
-from tests.pages.page_reading import read_page, send
-from tests.pages.signing_in import enter, open_as, sign_in
+from tests.factories.populated import ROUND_WITH_TABLE, UNIT_WITH_CHECKED_SHEET
+from tests.fixtures.browser import open_window, serve_app
+from tests.pages.page_reading import read_page, submit_form
+from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
@@ -29,8 +29,8 @@ async def app(registrar, tmp_path):
 @pytest.fixture
 async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
     """A window with script, in which the standing body has signed in."""
-    async with served(app) as site, window(browser, site, script=True) as opened:
-        await enter(opened, "so-noi-vu")
+    async with serve_app(app) as site, open_window(browser, site, script=True) as opened:
+        await sign_in_browser(opened, "so-noi-vu")
         yield opened
 
 
@@ -59,8 +59,8 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
 async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
     is_warning = "!dispatchEvent(new Event('beforeunload', {cancelable: true}))"
     await page.context.clear_cookies()
-    await enter(page, CHECKED)
-    await page.goto(f"/rounds/{BY_TABLE}/sheets/{CHECKED}")
+    await sign_in_browser(page, UNIT_WITH_CHECKED_SHEET)
+    await page.goto(f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITH_CHECKED_SHEET}")
     assert not await page.evaluate(is_warning)
     await page.locator('main [name^="points:"]').first.fill("40")
     assert await page.evaluate(is_warning)
@@ -106,17 +106,17 @@ async def test_nobody_is_notified_of_a_hidden_case(visitor):
         assert answer.status_code == 404, hidden
 
 
-async def test_without_script_the_form_says_first_what_happened_meanwhile(registrar, clerk, recorded):
-    page = await open_as(clerk, "so-noi-vu", f"/nominations/{CASE}")
+async def test_without_script_the_form_says_first_what_happened_meanwhile(registrar, recording_visitor, recorded):
+    page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{CASE}")
     case = registrar.database.case_queries.get_nomination(CASE)
     registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
     typed = {"reason": "Thiếu biên bản"}
-    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    answer = await submit_form(recording_visitor, page.form("return_for_supplement"), typed)
     assert (answer.status_code, recorded.keys) == (422, [])
     page = read_page(answer.text)
     assert "Thẩm định đạt" in page.text
     assert "Thiếu biên bản" in page.text
-    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    answer = await submit_form(recording_visitor, page.form("return_for_supplement"), typed)
     assert (answer.status_code, bool(recorded.keys)) == (303, True)
 
 
@@ -160,8 +160,8 @@ async def test_a_tab_that_is_clicked_at_once_waits_for_the_draft(page):
 
 @needs_chromium
 async def test_without_javascript_another_document_opens_in_a_new_tab(browser, app):
-    async with served(app) as site, window(browser, site) as page:
-        await enter(page, "so-noi-vu")
+    async with serve_app(app) as site, open_window(browser, site) as page:
+        await sign_in_browser(page, "so-noi-vu")
         reason = await type_reason_of_return(page)
         other = await find_other_document(page)
         async with page.context.expect_page() as opened:

@@ -68,33 +68,33 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
         database.user_data.get_bulk_act("thu-ky", "m1")
 
 
-async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
-    await sign_in(clerk, "so-noi-vu")
+async def test_what_cannot_be_done_is_named_before_and_left_out(recording_visitor):
+    await sign_in(recording_visitor, "so-noi-vu")
     ticked = {"nomination_id": [OPEN, AWARDED], "back": "/nominations?text=a"}
-    page = await open_page(clerk, "/many", {"act": "return_for_supplement", **ticked})
+    page = await open_page(recording_visitor, "/many", {"act": "return_for_supplement", **ticked})
     assert "Trả lại 1 hồ sơ" in page.headings[0]
     assert page.form("return_for_supplement").fields["nomination_id"] == [OPEN]
     assert f"/nominations/{AWARDED}" in page.links
 
 
-async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, recorded):
-    await sign_in(clerk, "so-noi-vu")
+async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(recording_visitor, recorded):
+    await sign_in(recording_visitor, "so-noi-vu")
     url = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
-    form = (await open_page(clerk, url)).form("return_for_supplement")
+    form = (await open_page(recording_visitor, url)).form("return_for_supplement")
     recorded.refusal = ReasonMissing(act="return_for_supplement")
-    answer = await clerk.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
+    answer = await recording_visitor.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
     assert answer.status_code == 303
-    page = await open_page(clerk, answer.headers["location"])
+    page = await open_page(recording_visitor, answer.headers["location"])
     assert "0 xong, 1 chưa được" in page.text
     again = f"/nominations?text=van&nomination_id={OPEN}"
     assert again in page.links
-    ticked = (await clerk.get(again)).text
+    ticked = (await recording_visitor.get(again)).text
     assert ticked.count("checked") == 1
 
 
-async def test_a_list_of_its_own_is_opened_with_them_ticked(clerk):
-    await sign_in(clerk, "so-noi-vu")
+async def test_a_list_of_its_own_is_opened_with_them_ticked(recording_visitor):
+    await sign_in(recording_visitor, "so-noi-vu")
     for act, page in (("convene", "/sittings/new?"), ("draft", "/decisions/new?award_id=")):
-        answer = await clerk.get("/many", params={"act": act, "nomination_id": OPEN})
+        answer = await recording_visitor.get("/many", params={"act": act, "nomination_id": OPEN})
         assert answer.headers["location"].startswith(page)
         assert answer.headers["location"].endswith(f"nomination_id={OPEN}")

@@ -7,7 +7,7 @@ from openpyxl import load_workbook
 
 from tests.pages.admin.new_person import NEW
 from tests.pages.files import saved
-from tests.pages.page_reading import read_page, send
+from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -31,28 +31,28 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
         (UNIT, MEDAL, "propose", "subject_name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
     ],
 )
-async def test_a_form_asks_whether_it_is_meant_so(clerk, login, address, act, field, typed, better):
-    form = (await open_as(clerk, login, address)).form(act)
+async def test_a_form_asks_whether_it_is_meant_so(recording_visitor, login, address, act, field, typed, better):
+    form = (await open_as(recording_visitor, login, address)).form(act)
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
-    answer = await send(clerk, form, {**known, field: typed})
+    answer = await submit_form(recording_visitor, form, {**known, field: typed})
     assert answer.status_code == 422, answer.text
     assert f"ví dụ “{better}”" in answer.text
-    answer = await send(clerk, form, {**known, field: better})
+    answer = await submit_form(recording_visitor, form, {**known, field: better})
     assert "viết hoa toàn bộ" not in answer.text
 
 
-async def test_an_abbreviation_is_taken_as_it_is(clerk):
-    form = (await open_as(clerk, "so-noi-vu", "/units")).form("found_unit")
-    answer = await send(clerk, form, FOUNDED | {"name": "VNPT CMC"})
+async def test_an_abbreviation_is_taken_as_it_is(recording_visitor):
+    form = (await open_as(recording_visitor, "so-noi-vu", "/units")).form("found_unit")
+    answer = await submit_form(recording_visitor, form, FOUNDED | {"name": "VNPT CMC"})
     assert answer.status_code == 303, answer.text
 
 
-async def test_a_list_names_each_cell_if_capitals_are_not_converted(clerk):
-    form = (await open_as(clerk, "quan-tri", "/lists/people")).form("enter_people")
-    workbook = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
+async def test_a_list_names_each_cell_if_capitals_are_not_converted(recording_visitor):
+    form = (await open_as(recording_visitor, "quan-tri", "/lists/people")).form("enter_people")
+    workbook = load_workbook(BytesIO((await recording_visitor.get("/lists/people.xlsx")).content))
     page = workbook.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
     sent = {"paper:people_list": ("people.xlsx", saved(workbook))}
-    answer = await send(clerk, form, {"fix_capitals.guess": "yes"}, sent)
+    answer = await submit_form(recording_visitor, form, {"fix_capitals.guess": "yes"}, sent)
     assert answer.status_code == 422
     assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

@@ -9,9 +9,9 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.features.exemplars.requests import ReportUptake
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import MERIT
-from tests.factories.populated import AWAITED, AWARDED, MODEL
+from tests.factories.populated import AWARDED, MODEL, UNIT_WITHOUT_SHEET
 from tests.factories.registrar import PAPER
-from tests.pages.nominations.proposal_forms import form_for, submit
+from tests.pages.nominations.proposal_forms import open_proposal_form, submit_proposal_form
 from tests.pages.page_reading import open_page, open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -31,7 +31,7 @@ async def send(visitor, form, **typed):
     return await visitor.post(form.action, data=form.untouched | typed)
 
 
-async def review(visitor, login, address, act, **typed):
+async def open_review_form(visitor, login, address, act, **typed):
     page = await (open_as(visitor, login, address) if login else open_page(visitor, address))
     return (await open_review(visitor, page.form(act), typed)).form(act)
 
@@ -50,7 +50,7 @@ async def confirm_after_change(visitor, outdated):
 async def test_a_rule_is_reviewed_again_if_a_colleague_has_set_it_meanwhile(visitor):
     rule = {"rule": "council_ballot.quorum", **SOURCE}
     url = "/rules/own/council_ballot.quorum"
-    reviewed = await review(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
+    reviewed = await open_review_form(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
     keeper = await sign_in_client(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
     assert "9/10" in await confirm_after_change(visitor, reviewed)
@@ -58,7 +58,7 @@ async def test_a_rule_is_reviewed_again_if_a_colleague_has_set_it_meanwhile(visi
 
 async def test_office_details_are_reviewed_again_if_a_colleague_has_changed_them(visitor):
     url = "/provinces/bac-kan/office"
-    reviewed = await review(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
+    reviewed = await open_review_form(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
     keeper = await sign_in_client(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
     await confirm_after_change(visitor, reviewed)
@@ -79,36 +79,36 @@ async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, 
 
 async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(visitor, populated, today):
     given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
-    reviewed = await review(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
+    reviewed = await open_review_form(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
     keeper = await sign_in_client(visitor, "quan-tri")
     sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
     await keeper.do("/people/so-van-hoa/offices", given | sooner)
     assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
-async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(clerk, populated):
-    form = await form_for(clerk, MERIT, "sudden")
+async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(recording_visitor, populated):
+    form = await open_proposal_form(recording_visitor, MERIT, "sudden")
     typed = {"achievement": "Chống lũ", "summary": "Cứu người\ntrong đêm", "review": "first"}
     typed |= {"subject_kind": "individual", "ground_id": "person_sudden"}
     typed |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}
-    lacking = read_page((await submit(clerk, form, typed)).text).links
+    lacking = read_page((await submit_proposal_form(recording_visitor, form, typed)).text).links
     papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
     files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
-    reviewed = read_page((await submit(clerk, form, typed, files)).text).form("propose")
+    reviewed = read_page((await submit_proposal_form(recording_visitor, form, typed, files)).text).form("propose")
     office = populated.actor("so-noi-vu")
     populated.database.units.correct_name_spelling("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
-    assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, reviewed)
+    assert "Ban Dân tộc tỉnh" in await confirm_after_change(recording_visitor, reviewed)
 
 
-async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(clerk, populated):
+async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(recording_visitor, populated):
     typed = {"signer_id": "chu-tich", "reason": "Kết luận 12", "nomination_id": AWARDED}
     typed |= {"ground": "forged_evidence", f"name:{AWARDED}": "Ban Tôn giáo"}
     forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
-    await sign_in(clerk, "so-noi-vu")
-    reviewed = [await review(clerk, "", *form, **typed) for form in forms]
+    await sign_in(recording_visitor, "so-noi-vu")
+    reviewed = [await open_review_form(recording_visitor, "", *form, **typed) for form in forms]
     populated.sealed(populated.database.case_queries.get_decision("d-8"))
     for outdated in reviewed:
-        assert "(đúng)" in await confirm_after_change(clerk, outdated)
+        assert "(đúng)" in await confirm_after_change(recording_visitor, outdated)
 
 
 async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, populated, today):
@@ -125,14 +125,14 @@ async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, pop
 
 async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, populated):
     def report(reached):
-        request = ReportUptake(populated.actor(AWAITED), AWAITED, Decimal(reached), PAPER)
+        request = ReportUptake(populated.actor(UNIT_WITHOUT_SHEET), UNIT_WITHOUT_SHEET, Decimal(reached), PAPER)
         key = f"report-{reached}"
         populated.database.exemplars.apply_request(MODEL, request, key, populated.now, populated.rulebook)
 
     report(6)
     form = (await open_as(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit")).form("confirm_uptake")
     report(1)
-    refused = await send(visitor, form, unit_id=AWAITED, is_confirmed="yes")
+    refused = await send(visitor, form, unit_id=UNIT_WITHOUT_SHEET, is_confirmed="yes")
     assert refused.status_code == 409
     form = read_page(refused.text).form("confirm_uptake")
     assert (await send(visitor, form)).status_code == 303
@@ -166,7 +166,7 @@ async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, pop
 async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, populated):
     office = await sign_in_client(visitor, "so-noi-vu")
     await office.act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
-    reviewed = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
+    reviewed = await open_review_form(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
     assert (await send(visitor, reviewed, seen=int(reviewed.value("seen")) - 1)).is_client_error
     assert (await send(visitor, reviewed)).status_code == 303
     assert populated.database.case_queries.get_exemplar(MODEL).stage == "forgotten"

@@ -29,7 +29,7 @@ async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path
 
 async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor):
     outsider = await sign_in_client(visitor, "so-nong-nghiep")
-    assert read_problem(await outsider.ask(f"{CASE}/officer")) == (404, "unknown")
+    assert read_problem(await outsider.get(f"{CASE}/officer")) == (404, "unknown")
 
 
 async def test_an_empty_signature_is_told_which_fields_to_send(visitor):

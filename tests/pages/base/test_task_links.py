@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from api.web.templating import build_case_url, build_task_url
-from tests.factories.populated import AWAITED, BY_TABLE
+from tests.factories.populated import ROUND_WITH_TABLE, UNIT_WITHOUT_SHEET
 from tests.pages.page_checks import LOGINS
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
@@ -24,7 +24,7 @@ async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Res
     return url, answer
 
 
-@pytest.mark.parametrize("login", [*LOGINS, AWAITED])
+@pytest.mark.parametrize("login", [*LOGINS, UNIT_WITHOUT_SHEET])
 async def test_every_task_leads_to_its_form(visitor, populated, login):
     await sign_in(visitor, login)
     for task in populated.database.case_queries.list_user_tasks(populated.actor(login), populated.now):
@@ -35,9 +35,9 @@ async def test_every_task_leads_to_its_form(visitor, populated, login):
 
 
 async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
-    await sign_in(visitor, AWAITED)
-    url, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
-    assert url == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
+    await sign_in(visitor, UNIT_WITHOUT_SHEET)
+    url, answer = await followed(visitor, f"/rounds/{ROUND_WITH_TABLE}/mine/submit_self_score")
+    assert url == f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITHOUT_SHEET}"
     assert "submit_self_sheet" in read_page(answer.text).acts
 
 

@@ -9,8 +9,8 @@ from api.web.templating import build_task_url
 from suyton.wording import Wording
 from tests.architecture.source import ROOT
 from tests.factories.blanks import MERIT
-from tests.fixtures.browser import window
-from tests.pages.signing_in import enter
+from tests.fixtures.browser import open_window
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 FRAGMENT_AFTER_PATH = re.compile(r"""(?:[\w}]|~ ")#([a-z{][^"]*)""")
@@ -46,8 +46,8 @@ IS_IN_SIGHT = """element => {
 @pytest.mark.parametrize("login", ["so-y-te", "so-tai-chinh", "van-phong", "so-noi-vu", "thu-ky"])
 async def test_a_task_opens_with_the_title_in_sight_and_its_form_unfolded(browser, site, populated, login, width):
     tasks = populated.database.case_queries.list_user_tasks(populated.actor(login), populated.now)
-    async with window(browser, site, width=width, height=720) as page:
-        await enter(page, login)
+    async with open_window(browser, site, width=width, height=720) as page:
+        await sign_in_browser(page, login)
         for url in {task.act: build_task_url(task) for task in tasks}.values():
             await page.goto("about:blank")
             await page.goto(url)
@@ -59,8 +59,8 @@ async def test_a_task_opens_with_the_title_in_sight_and_its_form_unfolded(browse
 @pytest.mark.exhaustive
 @needs_chromium
 async def test_unfolding_a_form_in_the_side_panel_keeps_the_nominee_in_sight(browser, site):
-    async with window(browser, site, width=1280, height=600, script=True) as page:
-        await enter(page, "so-noi-vu")
+    async with open_window(browser, site, width=1280, height=600, script=True) as page:
+        await sign_in_browser(page, "so-noi-vu")
         await page.goto(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")
         await page.locator(".split.case").evaluate("one => one.style.minHeight = '200vh'")  # as with a long paper
         for act in ("return_for_supplement", "pass_appraisal"):

@@ -7,8 +7,8 @@ import pytest
 from playwright.async_api import Browser, Page
 
 from suyton.adapters.persistence.database import Database
-from tests.fixtures.browser import served, window
-from tests.pages.signing_in import enter
+from tests.fixtures.browser import open_window, serve_app
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.open_ballot import OpenBallotApp, start_open_ballot
 
@@ -18,63 +18,63 @@ VOTER = "so-y-te"
 
 
 @pytest.fixture
-async def hall(sqlite_database: Database, tmp_path: Path) -> OpenBallotApp:
+async def ballot_app(sqlite_database: Database, tmp_path: Path) -> OpenBallotApp:
     return await start_open_ballot(sqlite_database, tmp_path)
 
 
 @pytest.fixture
-async def tab(hall: OpenBallotApp, browser: Browser) -> AsyncIterator[Page]:
+async def tab(ballot_app: OpenBallotApp, browser: Browser) -> AsyncIterator[Page]:
     """A tab in which the voter has signed in and opened their paper."""
-    async with served(hall.app) as site, window(browser, site) as page:
-        await enter(page, VOTER)
-        await page.goto(hall.ballot_path)
+    async with serve_app(ballot_app.app) as site, open_window(browser, site) as page:
+        await sign_in_browser(page, VOTER)
+        await page.goto(ballot_app.ballot_path)
         yield page
 
 
-async def fill_in(page: Page, choice: str) -> None:
+async def fill_in_ballot(page: Page, choice: str) -> None:
     """Up to the last look before the paper is cast."""
     for line in await page.locator("#cast .item:has(.pick)").all():
         await line.get_by_label(choice, exact=True).check()
     await page.get_by_role("link", name="Xem lại phiếu").click()
 
 
-async def send(page: Page) -> None:
+async def submit_ballot(page: Page) -> None:
     await page.get_by_role("button", name="Bỏ phiếu").click()
 
 
-async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall, tab):
+async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(ballot_app, tab):
     other = await tab.context.new_page()
-    await other.goto(hall.ballot_path)
-    await fill_in(tab, "Đồng ý")
-    await fill_in(other, "Không đồng ý")
-    await send(tab)
+    await other.goto(ballot_app.ballot_path)
+    await fill_in_ballot(tab, "Đồng ý")
+    await fill_in_ballot(other, "Không đồng ý")
+    await submit_ballot(tab)
     assert "Đã bỏ phiếu." in await tab.get_by_role("status").inner_text()
-    await send(other)
+    await submit_ballot(other)
     assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()
-    (hashed,) = hall.casts()
+    (hashed,) = ballot_app.casts()
     for page in (tab, other):
         receipt = page.locator("aside", has_text="Biên nhận bỏ phiếu của tôi")
         assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
-    assert hall.check_agreement() == 1
-    (opened,) = hall.database.ballot_box.papers(hall.ballot.id).papers
+    assert ballot_app.check_agreement() == 1
+    (opened,) = ballot_app.database.ballot_box.papers(ballot_app.ballot.id).papers
     assert set(opened.choices.values()) == {"yes"}
 
 
-async def test_an_impatient_second_click_sends_the_same_paper(hall, tab):
-    await fill_in(tab, "Đồng ý")
+async def test_an_impatient_second_click_sends_the_same_paper(ballot_app, tab):
+    await fill_in_ballot(tab, "Đồng ý")
     await tab.get_by_role("button", name="Bỏ phiếu").dblclick(no_wait_after=True)
     await tab.get_by_role("status").wait_for()
     assert await tab.get_by_role("alert").count() == 0
-    assert hall.check_agreement() == 1
+    assert ballot_app.check_agreement() == 1
 
 
-async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(hall, tab):
-    await fill_in(tab, "Đồng ý")
-    await send(tab)
+async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(ballot_app, tab):
+    await fill_in_ballot(tab, "Đồng ý")
+    await submit_ballot(tab)
     await tab.get_by_role("status").wait_for()
     await tab.go_back()
     await tab.locator("aside", has_text="Biên nhận bỏ phiếu của tôi").wait_for()
     assert await tab.locator("#cast").count() == 0
-    (hashed,) = hall.casts()
+    (hashed,) = ballot_app.casts()
     assert hashed.entry.facts["paper"] in (await tab.locator("main").text_content() or "")

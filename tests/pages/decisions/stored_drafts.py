@@ -52,4 +52,4 @@ def store_draft(registrar, decision_id, people):
         decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,
         signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
     )  # fmt: skip
-    return registrar.done(blank, Draft(registrar.actor("so-noi-vu")))
+    return registrar.record_request(blank, Draft(registrar.actor("so-noi-vu")))

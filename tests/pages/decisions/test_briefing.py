@@ -27,7 +27,7 @@ from tests.factories.registrar import PAPER
 from tests.pages.decisions.stored_drafts import FLOOD, HUONG, SIGNER, change_state, store_draft
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 
 def build_objected_publication(registrar):
@@ -59,7 +59,7 @@ async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(
             populated, NominationRow, f"{decision_id}-{size}", publication=build_objected_publication(populated)
         )
         await open_as(visitor, SIGNER, f"/decisions/{decision_id}")
-        with sent_to(populated.database.engine) as sent:
+        with capture_statements(populated.database.engine) as sent:
             words = (await open_page(visitor, f"/decisions/{decision_id}")).words
         queries.append(len(sent))
     assert queries[0] == queries[1]

@@ -20,7 +20,7 @@ from tests.api.callers import make_unique_key
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import PeopleOffice
 from tests.pages.decisions.stored_drafts import FLOOD, HOUSING, HUONG, store_draft
-from tests.pages.page_reading import open_page, open_review, read_page, send, send_through_review
+from tests.pages.page_reading import open_page, open_review, read_page, submit_form, submit_through_review
 from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
@@ -50,73 +50,75 @@ async def open_citation(client, decision_id, nth):
     return await client.get(link)
 
 
-async def test_one_citation_is_changed_after_a_review(clerk, recorded, populated, draft):
-    opened = await open_citation(clerk, draft.id, 3)
+async def test_one_citation_is_changed_after_a_review(recording_visitor, recorded, populated, draft):
+    opened = await open_citation(recording_visitor, draft.id, 3)
     assert f"{FLOOD}</textarea>" in opened.text
-    review = await open_review(clerk, read_page(opened.text).form("word_merit"), {"merit": "Đã cứu ba người"})
+    review = await open_review(
+        recording_visitor, read_page(opened.text).form("word_merit"), {"merit": "Đã cứu ba người"}
+    )
     assert all(words in review.words for words in (SECOND, FLOOD, "Đã cứu ba người"))
     assert "Bác sĩ" not in review.words
     assert not recorded.keys
-    back = await send(clerk, review.form("word_merit"), {"review": "change"})
+    back = await submit_form(recording_visitor, review.form("word_merit"), {"review": "change"})
     assert "Đã cứu ba người</textarea>" in back.text
-    assert (await send(clerk, review.form("word_merit"), {})).status_code == 303
+    assert (await submit_form(recording_visitor, review.form("word_merit"), {})).status_code == 303
     assert recorded.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), "Đã cứu ba người", ("d-20-3",)))
 
 
-async def test_names_with_the_same_citation_change_together_on_request(clerk, recorded, draft):
-    form = read_page((await open_citation(clerk, draft.id, 3)).text).form("word_merit")
-    review = await send_through_review(clerk, form, {"merit": "Đã cứu ba người", "whose": "alike"})
+async def test_names_with_the_same_citation_change_together_on_request(recording_visitor, recorded, draft):
+    form = read_page((await open_citation(recording_visitor, draft.id, 3)).text).form("word_merit")
+    review = await submit_through_review(recording_visitor, form, {"merit": "Đã cứu ba người", "whose": "alike"})
     assert "Sửa cho 2 tên" in review.words
     assert "Lò Văn Sử" not in review.words
     assert recorded.last[1].nomination_ids == ("d-20-2", "d-20-3")
 
 
 @pytest.mark.parametrize("wrong", [{"chosen": ""}, {"chosen": "nobody"}, {"merit": "Đ" * 251}, {"merit": " "}])
-async def test_a_wrong_citation_is_refused_before_the_review(clerk, recorded, draft, wrong):
-    form = read_page((await open_citation(clerk, draft.id, 1)).text).form("word_merit")
-    answer = await send(clerk, form, {"merit": "Đã cứu người", "review": "first"} | wrong)
+async def test_a_wrong_citation_is_refused_before_the_review(recording_visitor, recorded, draft, wrong):
+    form = read_page((await open_citation(recording_visitor, draft.id, 1)).text).form("word_merit")
+    answer = await submit_form(recording_visitor, form, {"merit": "Đã cứu người", "review": "first"} | wrong)
     assert 400 <= answer.status_code < 500
     assert not recorded.keys
 
 
-async def test_only_the_standing_body_gets_the_form_and_only_of_a_draft(clerk, draft, issued):
+async def test_only_the_standing_body_gets_the_form_and_only_of_a_draft(recording_visitor, draft, issued):
     for login, one in (("van-thu", draft), ("so-noi-vu", issued)):
-        page = await open_as(clerk, login, f"/decisions/{one.id}/citations?chosen={one.id}-1")
+        page = await open_as(recording_visitor, login, f"/decisions/{one.id}/citations?chosen={one.id}-1")
         assert "word_merit" not in page.acts
 
 
-async def test_one_of_400_names_is_found_and_changed(clerk, recorded, populated):
+async def test_one_of_400_names_is_found_and_changed(recording_visitor, recorded, populated):
     long = store_draft(populated, "d-22", [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, 401)])
-    found = await open_as(clerk, "so-noi-vu", f"/decisions/{long.id}/citations?q=lo+van+399")
+    found = await open_as(recording_visitor, "so-noi-vu", f"/decisions/{long.id}/citations?q=lo+van+399")
     (link,) = [one for one in found.links if "chosen=" in one]
-    form = (await open_page(clerk, link)).form("word_merit")
+    form = (await open_page(recording_visitor, link)).form("word_merit")
     for whose, changed in (("one", 1), ("alike", 400)):
-        await send_through_review(clerk, form, {"merit": HOUSING, "whose": whose})
+        await submit_through_review(recording_visitor, form, {"merit": HOUSING, "whose": whose})
         assert len(recorded.last[1].nomination_ids) == changed
         assert "d-22-399" in recorded.last[1].nomination_ids
 
 
-async def test_the_signer_can_tell_whom_to_strike(clerk, draft):
-    page = await open_as(clerk, "pho-chu-tich", f"/decisions/{draft.id}")
+async def test_the_signer_can_tell_whom_to_strike(recording_visitor, draft):
+    page = await open_as(recording_visitor, "pho-chu-tich", f"/decisions/{draft.id}")
     assert SECOND in page.form("strike_recipient").text
 
 
-async def test_a_correction_names_the_namesake_and_what_it_corrects(clerk, recorded, issued):
-    page = await open_as(clerk, "so-noi-vu", f"/decisions/{issued.id}/corrections")
+async def test_a_correction_names_the_namesake_and_what_it_corrects(recording_visitor, recorded, issued):
+    page = await open_as(recording_visitor, "so-noi-vu", f"/decisions/{issued.id}/corrections")
     assert SECOND in page.words
-    picked = await send(clerk, page.form("correct_decision"), {"also": "d-21-3", "review": ""})
+    picked = await submit_form(recording_visitor, page.form("correct_decision"), {"also": "d-21-3", "review": ""})
     typed = {"merit:d-21-3": HOUSING, "signer_id": "chu-tich", "reason": "In sai"}
     form = read_page(picked.text).form("correct_decision")
-    review = await send_through_review(clerk, form, typed | {"also": ""})
+    review = await submit_through_review(recording_visitor, form, typed | {"also": ""})
     assert f"{SECOND} → {HOUSING}" in review.words
     assert recorded.last[-1].title.startswith("Sửa đổi thành tích trong Quyết định số")
 
 
-async def test_a_cancellation_names_the_namesake(clerk, issued):
-    form = (await open_as(clerk, "so-noi-vu", f"/decisions/{issued.id}")).form("cancel_decision")
+async def test_a_cancellation_names_the_namesake(recording_visitor, issued):
+    form = (await open_as(recording_visitor, "so-noi-vu", f"/decisions/{issued.id}")).form("cancel_decision")
     assert SECOND in form.text
     typed = {"nomination_id": "d-21-3", "ground": "forged_evidence", "signer_id": "chu-tich"}
-    assert SECOND in (await open_review(clerk, form, typed | {"reason": "Kết luận 12"})).words
+    assert SECOND in (await open_review(recording_visitor, form, typed | {"reason": "Kết luận 12"})).words
 
 
 def read_pdf(answer):
@@ -139,7 +141,7 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, v
     )
     request = expected.to_first_request(populated.actor("so-noi-vu"))
     sending = SentAct(f"{granted.id}-change", request, "change")
-    change = populated.done(
+    change = populated.record_request(
         app.state.container.acts.opener._build_amending_decision_case(sending, expected).decision, request
     )
     await sign_in(visitor, "so-noi-vu")

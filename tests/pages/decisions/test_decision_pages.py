@@ -10,75 +10,75 @@ from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from tests.pages.decisions.stored_drafts import store_draft
-from tests.pages.page_reading import open_review, send
+from tests.pages.page_reading import open_review, submit_form
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
 
 @pytest.mark.slow
-async def test_the_signer_leaves_out_one_of_several_names(clerk, recorded, populated):
+async def test_the_signer_leaves_out_one_of_several_names(recording_visitor, recorded, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-9", "d-0", populated.database.cases.load_nominations(names))
-    page = await open_as(clerk, "pho-chu-tich", "/decisions/d-9")
+    page = await open_as(recording_visitor, "pho-chu-tich", "/decisions/d-9")
     struck = {"nomination_id": names[1], "reason": "Chờ xác minh"}
-    answer = await send(clerk, page.form("strike_recipient"), struck)
+    answer = await submit_form(recording_visitor, page.form("strike_recipient"), struck)
     assert answer.status_code == 303, answer.text
     signer = populated.actor("pho-chu-tich")
     assert recorded.last == ("d-9", StrikeRecipient(signer, names[1], "Chờ xác minh"))
-    acts = (await open_as(clerk, "so-noi-vu", "/decisions/d-9")).acts
+    acts = (await open_as(recording_visitor, "so-noi-vu", "/decisions/d-9")).acts
     assert "reassign" in acts
     assert "strike_recipient" not in acts
 
 
-async def test_a_draft_is_not_offered_to_the_signer_who_has_it(clerk):
-    form = (await open_as(clerk, "so-noi-vu", "/decisions/d-1")).form("reassign")
+async def test_a_draft_is_not_offered_to_the_signer_who_has_it(recording_visitor):
+    form = (await open_as(recording_visitor, "so-noi-vu", "/decisions/d-1")).form("reassign")
     (signers,) = [one.options for one in form.controls if one.name == "signer_id"]
     assert signers == ["", "chu-tich"]
 
 
-async def test_a_draft_that_names_nobody_any_more_can_still_be_read(clerk, populated):
+async def test_a_draft_that_names_nobody_any_more_can_still_be_read(recording_visitor, populated):
     draft = populated.database.case_queries.get_decision("d-1")
     withdrawn = populated.act(SYSTEM_ACTOR, "Đơn vị rút")
     lapsed = populated.record_and_reload(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
     assert lapsed.standing == ()
-    await sign_in(clerk, "so-noi-vu")
-    assert "Đơn vị rút" in (await clerk.get("/decisions/d-1/recipients")).text
+    await sign_in(recording_visitor, "so-noi-vu")
+    assert "Đơn vị rút" in (await recording_visitor.get("/decisions/d-1/recipients")).text
 
 
-async def test_only_who_may_sign_today_is_offered_as_signer(clerk, populated):
+async def test_only_who_may_sign_today_is_offered_as_signer(recording_visitor, populated):
     accounts = populated.database.accounts
     accounts.save_account(Account("pct-2", "pct-2", "Nông Văn Hai"), "x" * 12)
     office = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
     accounts.add_appointment("pct-2", office)
-    await sign_in(clerk, "so-noi-vu")
-    page = (await clerk.get("/decisions/d-0")).text
+    await sign_in(recording_visitor, "so-noi-vu")
+    page = (await recording_visitor.get("/decisions/d-0")).text
     assert 'value="pho-chu-tich"' in page
     assert 'value="pct-2"' not in page
     assert "Nông Văn Hai, Phó Chủ tịch UBND tỉnh: chưa được phân công" in page
 
 
-async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(clerk, populated):
+async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(recording_visitor, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-10", "d-0", populated.database.cases.load_nominations(names))
     draft = populated.database.case_queries.get_decision("d-10")
     granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
-    populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
-    page = await open_as(clerk, "so-noi-vu", "/decisions/d-10")
+    populated.record_request(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
+    page = await open_as(recording_visitor, "so-noi-vu", "/decisions/d-10")
     assert "Sai tên đơn vị" in page.text
     assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"
     assert "/decisions/new?sent_back=d-10" in page.links
-    assert (await clerk.get("/decisions/new?sent_back=d-10")).status_code == 200
+    assert (await recording_visitor.get("/decisions/new?sent_back=d-10")).status_code == 200
 
 
-async def test_a_drafts_standard_title_follows_the_ticked_cases(clerk, recorded, populated):
+async def test_a_drafts_standard_title_follows_the_ticked_cases(recording_visitor, recorded, populated):
     store_draft(populated, "d-50", [("Lò Văn Sử", "", "Tốt")])  # leaves a case that awaits a decision
-    page = await open_as(clerk, "so-noi-vu", "/decisions/new?award_id=provincial_certificate_of_merit")
+    page = await open_as(recording_visitor, "so-noi-vu", "/decisions/new?award_id=provincial_certificate_of_merit")
     form, stale = page.form("draft"), "Tặng Bằng khen năm 1999"
     for standard, year in ((stale, "2023"), ("another sentence", "1999")):
         typed = {"title": stale, "standard_title": standard, "signer_id": "pho-chu-tich"}
-        await clerk.post(form.action, data=form.untouched | typed)
+        await recording_visitor.post(form.action, data=form.untouched | typed)
         assert f"năm {year}" in repr(recorded.last)
 
 
@@ -96,7 +96,7 @@ async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populat
 async def test_a_nomination_is_not_offered_to_leave_a_signed_decision(registrar, tmp_path, login, act):
     draft = registrar.database.case_queries.get_decision("d-1")
     url = f"/nominations/{draft.recipients[0].nomination_id}"
-    async with visit(await build_app(registrar.database, tmp_path / "store")) as visitor:
+    async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as visitor:
         assert act in (await open_as(visitor, login, url)).acts
         registrar.signed(draft)
         assert act not in (await open_as(visitor, login, url)).acts

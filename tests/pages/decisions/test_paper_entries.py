@@ -12,10 +12,17 @@ from suyton.adapters.persistence.tables.cases import DecisionRow
 from tests.api.callers import API, MERIT, read_problem, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.files import text_of
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.files import read_pdf_text
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as
-from tests.support.papers.paper_office import DOSSIER, PaperOffice, day, do_act, photograph, send_with_retries
+from tests.support.papers.paper_office import (
+    DOSSIER,
+    PaperOffice,
+    do_act,
+    format_day_ahead,
+    photograph,
+    send_with_retries,
+)
 from tests.support.papers.paper_sources import rendered_papers
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 from tests.support.waiting import wait_until
@@ -40,10 +47,10 @@ async def site(tmp_path_factory):
 async def office(site):
     async with httpx.AsyncClient(base_url=site.base_url, timeout=60) as client:
         keeper = await sign_in_client(client, "quan-tri")
-        for vnd, since in (("2000000", day(-5)), ("2750000", day())):
+        for vnd, since in (("2000000", format_day_ahead(-5)), ("2750000", format_day_ahead())):
             wage = {"rule": "money.base_wage", "value": [vnd, since], "source": "Nghị định"}
             await keeper.do("/provinces/bac-kan/rules", wage | {"is_checked": False})
-        await keeper.ask("/rules")
+        await keeper.get("/rules")
         yield await PaperOffice.sign_in(client)
 
 
@@ -60,16 +67,16 @@ async def check_file(office, content):
 
 
 async def issued_file(office, draft):
-    return (await office.clerk.ask(f"{draft}/papers/issued")).content
+    return (await office.clerk.get(f"{draft}/papers/issued")).content
 
 
 async def test_a_print_keeps_its_version_until_the_draft_changes(office):
     draft, _ = await office.draft("Lý Văn Một")
-    assert "Bản in số 1" in text_of(await office.print_draft(draft))
-    assert "Bản in số 1" in text_of(await office.print_draft(draft))
+    assert "Bản in số 1" in read_pdf_text(await office.print_draft(draft))
+    assert "Bản in số 1" in read_pdf_text(await office.print_draft(draft))
     await do_act(office.standing, f"{draft}/merits", {"merit": "Đã cứu hai người"})
-    assert "Bản in số 2" in text_of(await office.print_draft(draft))
-    assert "Bản in số" not in text_of((await office.clerk.ask(f"{draft}/drawn/draft")).content)
+    assert "Bản in số 2" in read_pdf_text(await office.print_draft(draft))
+    assert "Bản in số" not in read_pdf_text((await office.clerk.get(f"{draft}/drawn/draft")).content)
 
 
 async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_changed(office):
@@ -99,7 +106,7 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
 
 async def test_a_word_draft_counts_as_a_print_and_a_new_signer_as_a_change(office):
     draft, _ = await office.draft("Lý Văn Bốn")
-    assert (await office.clerk.ask(f"{draft}/drafts/decision")).status_code == 200
+    assert (await office.clerk.get(f"{draft}/drafts/decision")).status_code == 200
     await do_act(office.standing, f"{draft}/reassignment", {"signer_id": "chu-tich", "reason": "Vắng"})
     refused = await office.enter(draft, scan=await office.upload(build_plain_pdf("bốn"), "quet.pdf"))
     assert read_problem(refused) == (409, "draft_changed")
@@ -108,7 +115,7 @@ async def test_a_word_draft_counts_as_a_print_and_a_new_signer_as_a_change(offic
 
 async def test_a_copy_without_a_version_does_not_pass_as_the_last_print(office):
     draft, _ = await office.draft("Lý Văn Chép")
-    scan = await office.scan((await office.clerk.ask(f"{draft}/drawn/draft")).content)
+    scan = await office.scan((await office.clerk.get(f"{draft}/drawn/draft")).content)
     await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
     assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
     await office.print_draft(draft)
@@ -118,7 +125,7 @@ async def test_a_copy_without_a_version_does_not_pass_as_the_last_print(office):
 async def test_the_copy_for_digital_signing_counts_as_a_print(office):
     draft, _ = await office.draft("Lý Văn Trình")
     await do_act(office.clerk, f"{draft}/preparation", {})
-    scan = await office.scan((await office.clerk.ask(f"{draft}/papers/prepared")).content)
+    scan = await office.scan((await office.clerk.get(f"{draft}/papers/prepared")).content)
     await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
     assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
 
@@ -127,7 +134,7 @@ async def test_reading_a_changed_draft_does_not_make_it_the_last_print(office):
     draft, _ = await office.draft("Lý Văn Đọc")
     scan = await office.scan(await office.print_draft(draft), shows_footer=False)
     await do_act(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
-    assert (await office.signer.ask(f"{draft}/drawn/draft")).status_code == 200
+    assert (await office.signer.get(f"{draft}/drawn/draft")).status_code == 200
     assert read_problem(await office.enter(draft, **scan)) == (409, "draft_changed")
 
 
@@ -158,7 +165,7 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(office, browser):
     draft, _ = await office.draft("Lý Văn Bảy")
     printed = await office.print_draft(draft)
     await office.enter(draft, number=77, scan=await office.upload(build_plain_pdf("nhầm"), "quet.pdf"))
-    right = {"number": 77, "signed_on": day(), **await office.scan(printed), **WHY}
+    right = {"number": 77, "signed_on": format_day_ahead(), **await office.scan(printed), **WHY}
     await do_act(office.clerk, f"{draft}/paper-original/correction", right)
     wrong = await check_file(office, build_plain_pdf("nhầm"))
     assert (wrong["is_replaced"], wrong["stage"]) == (True, None)
@@ -173,20 +180,23 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(office, browser):
 async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site):
     draft, _ = await office.draft("Lý Văn Tám", signer_id="chu-tich")
     scan = await office.upload(build_plain_pdf("tám"), "quet.pdf")
-    assert read_problem(await office.enter(draft, scan=scan, signed_on=day(-1))) == (422, "day_before_draft")
+    assert read_problem(await office.enter(draft, scan=scan, signed_on=format_day_ahead(-1))) == (
+        422,
+        "day_before_draft",
+    )
     with site.database.engine.begin() as connection:
         earlier = update(DecisionRow).values(drafted_at=datetime.now(UTC) - timedelta(days=3))
         connection.execute(earlier.where(DecisionRow.id == draft.rpartition("/")[2]))
-    await office.enter(draft, scan=scan, number=88, signed_on=day(-1))
+    await office.enter(draft, scan=scan, number=88, signed_on=format_day_ahead(-1))
     assert (await office.clerk.read(draft))["total_vnd"] == EARLIER_PRIZE
 
     correction, entry = f"{draft}/paper-original/correction", {"number": 88, **WHY}
-    refused = await send_with_retries(office.clerk, correction, entry | {"signed_on": day(-4)})
+    refused = await send_with_retries(office.clerk, correction, entry | {"signed_on": format_day_ahead(-4)})
     assert read_problem(refused) == (422, "day_before_draft")
-    await do_act(office.clerk, correction, entry | {"signed_on": day()})
+    await do_act(office.clerk, correction, entry | {"signed_on": format_day_ahead()})
     corrected = await office.clerk.read(draft)
     assert (corrected["total_vnd"], corrected["recipients"][0]["prize_vnd"]) == (PRIZE, PRIZE)
-    table = text_of((await office.clerk.ask(f"{draft}/drawn/money_table")).content)
+    table = read_pdf_text((await office.clerk.get(f"{draft}/drawn/money_table")).content)
     assert "4.130.000" in table
     assert "3.000.000" not in table
 
@@ -299,7 +309,7 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     refused = await office.unit.act("/nominations", proposal | {"subject_name": "Lò Văn Bảy"})
     assert read_problem(refused) == (422, "name_not_on_record")
     assert "Hà Thị Sáo" in refused.json()["detail"]
-    ahead = await office.unit.act("/nominations", proposal | {"achieved_from": day(2)})
+    ahead = await office.unit.act("/nominations", proposal | {"achieved_from": format_day_ahead(2)})
     assert read_problem(ahead) == (422, "achievement_ahead")
     await do_act(office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
 
@@ -325,7 +335,7 @@ async def test_a_substitute_cannot_draft_for_her_own_signature(office):
     draft, cases = await office.draft("Hà Văn Mười")
     await do_act(office.signer, f"{draft}/sending-back", WHY)
     await office.reach("awaiting_decision", *cases)
-    absence = {"substitute": "pho-chu-tich", "begins_on": day(), "ends_on": day(), **WHY}
+    absence = {"substitute": "pho-chu-tich", "begins_on": format_day_ahead(), "ends_on": format_day_ahead(), **WHY}
     await office.standing.do("/people/so-noi-vu/absences", absence)
     body = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
     refused = await office.signer.act("/decisions", body | {"signer_id": "pho-chu-tich"})
@@ -394,7 +404,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
     on_paper, signed = [await draft_change(office, grant, "cancellations", title=title, **terms) for _ in range(2)]
     old_sheet = await office.scan(await office.print_draft(on_paper))
     await do_act(office.signer, f"{signed}/signature", {"secret": SECRET})
-    entry = {"number": 213, "signed_on": day(), **WHY}
+    entry = {"number": 213, "signed_on": format_day_ahead(), **WHY}
     await do_act(office.clerk, f"{grant}/paper-original/correction", entry)
 
     assert read_problem(await send_with_retries(office.clerk, f"{signed}/number", {})) == (409, "grant_changed")
@@ -403,7 +413,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
     assert read_problem(refused) == (409, "draft_changed")
     assert "213/QĐ-UBND" in refused.text
     assert (await office.standing.read(on_paper))["refers_to_number"] == "213/QĐ-UBND"
-    printed = text_of(await office.print_draft(on_paper))
+    printed = read_pdf_text(await office.print_draft(on_paper))
     assert ("213/QĐ-UBND" in printed, "209/QĐ" in printed) == (True, False)
     issued = await office.issue(on_paper)
     assert (issued["refers_to_number"], issued["title"]) == ("213/QĐ-UBND", title.replace("209", "213"))
@@ -420,7 +430,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
         found = await wait_until(lambda: office.unit.read(here), lambda one: name_and_post(one) == (name, post))
         record = await office.unit.read(f"/subjects/{found['subject_id']}")
         assert name in repr(record)
-        assert name in text_of((await office.clerk.ask(f"{grant}/drawn/money_table")).content)
+        assert name in read_pdf_text((await office.clerk.get(f"{grant}/drawn/money_table")).content)
 
     last, first = [
         await draft_change(office, grant, "corrections", names={case: name}, corrections={case: {"post": post}})
@@ -483,7 +493,7 @@ async def review(browser, draft, printed, **typed):
     photos = [("paper:paper_original", ("trang.jpg", photo)) for photo in photograph(printed) * 2]
     photos[-1] = ("paper:paper_original", ("cuoi.jpg", photograph(printed)[-1]))
     fields = {name: values[0] for name, values in form.untouched.items() if values}
-    return await send(browser, form, fields | {"review": "first"} | typed, photos)
+    return await submit_form(browser, form, fields | {"review": "first"} | typed, photos)
 
 
 async def confirm(browser, answer):
@@ -497,7 +507,7 @@ async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(offi
     reviewed = await review(browser, draft, old, number="606")
     words = read_page(reviewed.text).words
     signer = (await office.clerk.read(draft))["signer_name"]
-    today = f"{datetime.fromisoformat(day()):%d/%m/%Y}"
+    today = f"{datetime.fromisoformat(format_day_ahead()):%d/%m/%Y}"
     for expected in ("Ma Văn Sáu", "Ma Thị Bảy", "8.260.000", "606/QĐ-UBND", signer, today):
         assert expected in words
     pages = [link for link in read_page(reviewed.text).links if "?page=" in link]
@@ -543,9 +553,9 @@ async def test_the_signer_confirms_an_annulment_from_her_home_page(office, brows
     await office.issue(draft)
     await office.reach("awarded", case)
     asking = (await open_as(browser, "van-thu", draft)).form("request_annulment")
-    assert (await send(browser, asking, WHY)).status_code == 303
+    assert (await submit_form(browser, asking, WHY)).status_code == 303
     assert f"{draft}#annul_entry" in (await open_as(browser, "pho-chu-tich", "/tasks")).links
     page = await open_page(browser, draft)
     assert WHY["reason"] in page.words
-    assert (await send(browser, page.form("annul_entry"), {})).status_code == 303
+    assert (await submit_form(browser, page.form("annul_entry"), {})).status_code == 303
     assert "đã bị hủy" in (await open_page(browser, draft)).words

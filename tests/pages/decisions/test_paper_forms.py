@@ -16,7 +16,7 @@ from suyton.wording import Wording
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
-from tests.pages.page_reading import read_page, send
+from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
@@ -113,31 +113,33 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     assert "cần 5 trong 10 phiếu (ít nhất 1/2), được" in text
 
 
-async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, recorded):
+async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(recording_visitor, populated, recorded):
     round_ = populated.database.case_queries.get_round("2024.kinh-te")
     rivals = (Candidate(f"n-{one.unit_id}", one.unit_id, one.unit_name, MERIT) for one in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
     populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.act(SYSTEM_ACTOR)))
-    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
+    page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
     assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
     assert "break_tie" not in page.acts
-    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    answer = await submit_form(recording_visitor, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     leader = populated.actor("so-tai-chinh")
     assert recorded.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, recorded):
+async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
+    recording_visitor, populated, recorded
+):
     meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
     populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
-        page = await open_as(clerk, login, "/sittings/s-2")
+        page = await open_as(recording_visitor, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered
         assert "break_tie" not in page.acts
-    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    answer = await submit_form(recording_visitor, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     chair = populated.actor("uy-vien-01")
     assert recorded.last == ("s-2", of_sitting.HoldSecondBallot(chair, SOON_UTC))

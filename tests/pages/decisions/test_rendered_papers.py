@@ -18,7 +18,7 @@ from suyton.wording import Wording
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import load_rule_packs
-from tests.pages.files import text_of
+from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.paper_sources import paper_sources
@@ -117,7 +117,7 @@ async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(v
 
 async def test_minutes_state_the_figures_of_the_count(visitor, populated):
     await sign_in(visitor, "so-noi-vu")
-    pdf_text = text_of((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
+    pdf_text = read_pdf_text((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
     tally = populated.database.case_queries.get_round(ROUND).tally
     assert tally
     assert f"số phiếu phát ra: {tally.electorate:02}" in pdf_text
@@ -226,7 +226,7 @@ def test_what_a_sitting_recommends_is_submitted_to_the_chairman(sqlite_database)
     round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     merit = "provincial_certificate_of_merit"
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-    cases = [there.process(there.proposed(round_, unit, merit), *ways) for unit in ("ban-dan-toc", "so-y-te")]
+    cases = [there.process(there.record_proposal(round_, unit, merit), *ways) for unit in ("ban-dan-toc", "so-y-te")]
     officer = there.actor("so-noi-vu")
     passed = [there.moved(one, NominationAct.PASS_APPRAISAL, there.act(officer)) for one in cases]
     meeting = there.voting(there.sitting("s-1", passed))
@@ -240,7 +240,7 @@ def test_what_a_sitting_recommends_is_submitted_to_the_chairman(sqlite_database)
     sources, everything = paper_sources(sqlite_database), Visibility(everything=True)
     for kind in SittingPaper:
         rendered = of_meetings.render_sitting_pdf(sources, "s-1", kind, everything)
-        pdf_text = text_of(rendered.content)
+        pdf_text = read_pdf_text(rendered.content)
         assert "Ban Dân tộc" in pdf_text
         assert ("Sở Y tế" in pdf_text) is (kind is not SittingPaper.SUBMISSION_TO_CHAIRMAN)
         assert "14/15" in pdf_text
@@ -253,7 +253,7 @@ async def test_an_office_sees_its_papers_before_anybody_is_awarded(visitor):
     for kind in ("decision", "certificate", "money_table"):
         url = f"/provinces/bac-kan/papers/{kind}"
         assert f'src="{url}?page=1"' in page
-        pdf_text = text_of((await visitor.get(url)).content)
+        pdf_text = read_pdf_text((await visitor.get(url)).content)
         assert "Nguyễn Văn Mẫu" in pdf_text, kind
         assert "BẮC KẠN" in pdf_text, kind
     await sign_in(visitor, "ban-dan-toc")

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from suyton.domain.decision.procedure import DecisionStage
-from tests.api.decisions.drafts import drafted
+from tests.api.decisions.drafts import submit_drafts
 from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.exhaustive
 async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_each(
     service_after_story, anonymous_client, browser
 ):
-    first, middle, last = await drafted(anonymous_client, "chu-tich", "chu-tich", "chu-tich")
+    first, middle, last = await submit_drafts(anonymous_client, "chu-tich", "chu-tich", "chu-tich")
     async with open_browser_as(browser, service_after_story.base_url, "chu-tich") as chairman:
         await chairman.open(f"/signing?decision_id={first}")
         await chairman.assert_sees("Sửa đổi")

@@ -9,27 +9,27 @@ from api.pages.base import context
 from api.pages.decisions import signing
 from suyton.domain.decision.signing import BatchAct, create_signing_batch
 from suyton.domain.task import Task
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
 NOW = datetime.now(UTC)
 
 
 @pytest.mark.slow
-async def test_each_person_is_given_what_lies_before_them(clerk):
-    signer = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
+async def test_each_person_is_given_what_lies_before_them(recording_visitor):
+    signer = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
     assert signer.fields["here"] == ["d-1"]
     assert "publish" not in signer.fields
-    records = (await open_as(clerk, "van-thu", "/signing")).form("issue")
+    records = (await open_as(recording_visitor, "van-thu", "/signing")).form("issue")
     assert records.fields["publish"] == ["yes"]
-    page = await open_as(clerk, "so-noi-vu", "/signing")
+    page = await open_as(recording_visitor, "so-noi-vu", "/signing")
     assert "Không có văn bản nào chờ ký" in page.text
 
 
-async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_behalf(clerk):
-    page = await open_as(clerk, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
+async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_behalf(recording_visitor):
+    page = await open_as(recording_visitor, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
     assert "/decisions/d-1/papers/drawn/draft" in page.links
-    picture = await clerk.get("/decisions/d-1/papers/drawn/draft?page=1")
+    picture = await recording_visitor.get("/decisions/d-1/papers/drawn/draft?page=1")
     assert picture.headers["content-type"] == "image/png"
     page_text = page.words
     for expected in (
@@ -43,22 +43,22 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
 
 
 @pytest.mark.slow
-async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(clerk, populated):
+async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_visitor, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.correcting("d-7", "d-0", populated.database.cases.load_nominations(names))
-    page = await open_as(clerk, "pho-chu-tich", "/signing")
+    page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
     assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words
-    form = (await open_page(clerk, "/signing/all?act=sign")).form("sign")
+    form = (await open_page(recording_visitor, "/signing/all?act=sign")).form("sign")
     listed = {one.partition(":")[0]: one for one in form.untouched["listed"]}
     assert listed.keys() == {"d-1", "d-7"}
-    answer = await send(clerk, form, {"listed": listed["d-7"], "secret": ""})
+    answer = await submit_form(recording_visitor, form, {"listed": listed["d-7"], "secret": ""})
     assert answer.status_code == 422
     assert read_page(answer.text).form("sign").untouched["listed"] == [listed["d-7"]]
-    outdated = await send(clerk, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
+    outdated = await submit_form(recording_visitor, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
     assert "đã thay đổi sau khi đọc" in outdated.text
     assert "leave" not in page.acts
-    await clerk.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
-    page = await open_page(clerk, "/signing")
+    await recording_visitor.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
+    page = await open_page(recording_visitor, "/signing")
     assert "xem lại trước" not in page.text
     assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
 
@@ -75,18 +75,18 @@ async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_
         assert read_page(answer.text).form("issue").untouched["publish"] == ticked
 
 
-async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):
-    form = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
+async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(recording_visitor):
+    form = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
     typed = {"which": "this", "secret": "x", "words": "0" * 64}
-    answer = await send(clerk, form, typed)
+    answer = await submit_form(recording_visitor, form, typed)
     assert answer.status_code == 422
     assert "đã thay đổi sau khi đọc" in answer.text
 
 
-async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
+async def test_a_list_too_long_for_one_page_says_how_many_follow(recording_visitor, monkeypatch):
     monkeypatch.setattr(signing, "MAX_PAPERS_LISTED", 1)
     monkeypatch.setattr(context.PageContext, "user_tasks", property(lambda at: 2 * open_tasks(at)))
-    page = await open_as(clerk, "pho-chu-tich", "/signing")
+    page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
     assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
 
 
@@ -104,20 +104,20 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says
         ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),
         ({"which": "this", "secret": "x"}, 422, "không đúng nên chưa ký"),
     ):
-        answer = await send(visitor, form, typed)
+        answer = await submit_form(visitor, form, typed)
         assert answer.status_code == status, typed
         assert message in answer.text, read_page(answer.text).text
         assert read_page(answer.text).form("sign")
     assert app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich") == before
 
 
-async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(clerk):
-    await sign_in(clerk, "pho-chu-tich")
-    running = await clerk.get("/signing/running")
+async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(recording_visitor):
+    await sign_in(recording_visitor, "pho-chu-tich")
+    running = await recording_visitor.get("/signing/running")
     assert running.headers["refresh"] == "2"
     offered = [one.fields["act"] for one in read_page(running.text).forms if "act" in one.fields]
     assert offered == [["stop"]]
-    ended = await clerk.get("/signing/ended")
+    ended = await recording_visitor.get("/signing/ended")
     assert "refresh" not in ended.headers
     assert "Xong 1, không thực hiện được 1, còn lại 1." in ended.text
     assert "Việc này chỉ làm được ở bước" in ended.text
@@ -147,8 +147,8 @@ async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 
 
-async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(clerk, monkeypatch):
+async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(recording_visitor, monkeypatch):
     monkeypatch.setattr(signing, "has_shared_numbering", lambda *_: True)
-    page = await open_as(clerk, "van-thu", "/signing?act=issue&decision_id=d-8")
+    page = await open_as(recording_visitor, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links
     assert "Ban hành văn bản này" not in page.text

@@ -94,7 +94,7 @@ class Province:
         return await (await self.person(login)).read(path)
 
     async def download(self, login: str, path: str) -> bytes:
-        answer = await (await self.person(login)).ask(path)
+        answer = await (await self.person(login)).get(path)
         assert answer.status_code == 200, answer.text
         return answer.content
 

@@ -88,10 +88,10 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
     today, queries = copy(populated), populated.database.case_queries
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
-    today.done(queries.get_round("2024.vhxh"), scoring)
+    today.record_request(queries.get_round("2024.vhxh"), scoring)
     longer = ExtendSitting(today.actor("thu-ky"), today.now + timedelta(days=9), "Vắng nhiều")
-    today.done(queries.get_sitting("s-1"), longer)
-    today.done(queries.get_decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
+    today.record_request(queries.get_sitting("s-1"), longer)
+    today.record_request(queries.get_decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
     changed = {"/rounds/2024.vhxh/scores": "88,5", "/sittings/s-1/history": "Vắng nhiều", "/decisions/d-1": "Sai tên"}
 
     await sign_in(visitor, "so-noi-vu")

@@ -15,7 +15,7 @@ from suyton.domain.record.record import Honour
 from suyton.wording import Wording
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, PeopleOffice
-from tests.pages.page_reading import csrf_of, open_page, read_page
+from tests.pages.page_reading import fetch_csrf_token, open_page, read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -201,7 +201,7 @@ async def test_whether_anything_was_altered_is_answered_by_the_last_check(visito
 async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, status, checks):
     monkeypatch.setattr("api.pages.history.history.start_verification_now", start := AsyncMock())
     await sign_in(visitor, login)
-    fields = {"csrf": await csrf_of(visitor), "act": "check_log", "key": "k"}
+    fields = {"csrf": await fetch_csrf_token(visitor), "act": "check_log", "key": "k"}
     assert ((await visitor.post("/history/check", data=fields)).status_code, start.await_count) == (status, checks)
 
 

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 
 
-async def search(visitor, text):
+async def search_history(visitor, text):
     return await visitor.get("/history", params={"q": text}, follow_redirects=True)
 
 
@@ -76,16 +76,16 @@ def find_link(response, words):
 )
 async def test_a_search_shows_its_results_under_the_words_that_it_did_not_use(visitor, text, path, filters, unused):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, text)
+    found = await search_history(visitor, text)
     assert (found.url.path, read_filters(found), read_unused_words(found)) == (path, dict(parse_qsl(filters)), unused)
 
 
 async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     await sign_in(visitor, "kiem-toan")
-    assert 'class="answer"' in (await search(visitor, "Ai ký năm 2023?")).text
-    found = await search(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
+    assert 'class="answer"' in (await search_history(visitor, "Ai ký năm 2023?")).text
+    found = await search_history(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
     assert 'class="answer"' not in found.text
-    assert 'class="card"' not in (await search(visitor, "Who approved the Department of Health?")).text
+    assert 'class="card"' not in (await search_history(visitor, "Who approved the Department of Health?")).text
     assert "Quyết định 01/QĐ-UBND" in found.text
     assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
 
@@ -93,7 +93,9 @@ async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
 async def test_the_awards_of_a_period_are_counted_by_the_day_of_their_decision(visitor, populated):
     day = to_local_date(populated.database.case_queries.get_nomination(AWARDED).decided_at)
     await sign_in(visitor, "kiem-toan")
-    found = [(await search(visitor, f"How many awards on {one:%d/%m/%Y}?")) for one in (day, day - timedelta(days=1))]
+    found = [
+        (await search_history(visitor, f"How many awards on {one:%d/%m/%Y}?")) for one in (day, day - timedelta(days=1))
+    ]
     assert [(one.url.path, AWARDED in one.text) for one in found] == [("/nominations", True), ("/nominations", False)]
 
 
@@ -105,19 +107,19 @@ async def test_who_was_awarded_is_answered_with_the_recipients_and_not_the_signe
 
 async def test_who_appraised_includes_an_appraisal_that_did_not_pass(visitor):
     await sign_in(visitor, "kiem-toan")
-    assert set(TAGS_BY_ACTION[read_filters(await search(visitor, "Ai thẩm định?"))["act"]]) > {
+    assert set(TAGS_BY_ACTION[read_filters(await search_history(visitor, "Ai thẩm định?"))["act"]]) > {
         "standing:nomination:refused"
     }
 
 
 async def test_the_statistics_do_not_take_the_search_for_a_filter(visitor):
     await sign_in(visitor, "kiem-toan")
-    assert "Toàn tỉnh, tính đến" in (await search(visitor, "Tiền thưởng năm 2023")).text
+    assert "Toàn tỉnh, tính đến" in (await search_history(visitor, "Tiền thưởng năm 2023")).text
 
 
 async def test_each_filter_of_a_search_can_be_removed(visitor):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
+    found = await search_history(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
     remaining = [
         set(dict(parse_qsl(find_link(found, words).partition("?")[2])))
         for words in ("Đơn vị: Ban Dân tộc", "Việc: Ký", "01/03/2023 – 31/05/2023")
@@ -134,12 +136,12 @@ async def test_a_recent_period_is_the_same_filter_in_both_languages_and_by_one_c
     clicked = await visitor.get(find_link(await visitor.get("/history?act=signed"), vietnamese))
     assert read_filters(clicked).keys() == {"act", "since", "until"}
     for text in (f"{vietnamese} ai ký?", f"Who signed {english}?"):
-        assert read_filters(await search(visitor, text)) == read_filters(clicked)
+        assert read_filters(await search_history(visitor, text)) == read_filters(clicked)
 
 
 async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(visitor):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
+    found = await search_history(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
     assert "Quyết định 01/QĐ-UBND" not in found.text
     assert "Quyết định 01/QĐ-UBND" in (await visitor.get(find_link(found, "Xem hồ sơ xét cho năm 2023"))).text
 
@@ -156,7 +158,7 @@ async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(
 )
 async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_ways_on(visitor, text, negated, opposite):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, text)
+    found = await search_history(visitor, text)
     assert f"không tìm được theo “{negated}”" in found.text
     assert "<table" not in found.text
     assert (find_link(found, "Tìm điều ngược lại"), find_link(found, "Xem các hồ sơ")) == (
@@ -170,18 +172,18 @@ async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_wa
 )
 async def test_why_leads_to_the_explanation_of_the_named_case(visitor, text):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, text)
+    found = await search_history(visitor, text)
     case = find_link(found, "Sở Y tế: ?\\w+")
     explanation = re.search(r'id="why">.*?<li>(.*?)</li>', (await visitor.get(f"{case}/history")).text, re.S)[1]
     assert explanation in found.text
-    assert explanation not in (await search(visitor, "Sở Y tế 2023")).text
+    assert explanation not in (await search_history(visitor, "Sở Y tế 2023")).text
     assert read_unused_words(found) == []
 
 
 @pytest.mark.parametrize("text", ["What did Vi Thị Hoài An sign?", "Vi Thị Hoài An đã làm gì?"])
 async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, text):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, text)
+    found = await search_history(visitor, text)
     assert (read_filters(found)["person"], read_unused_words(found)) == ("Vi Thị Hoài An", [])
     assert "Quyết định 01/QĐ-UBND" in found.text
     assert "Đặng Thu Trà" not in found.text.partition("<table")[2]
@@ -189,7 +191,7 @@ async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, te
 
 async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):
     await sign_in(visitor, "kiem-toan")
-    found = await search(visitor, "Which nominations were rejected by the council?")
+    found = await search_history(visitor, "Which nominations were rejected by the council?")
     narrowed = await visitor.get(find_link(found, "Hội đồng không đề nghị khen thưởng"))
     assert read_filters(narrowed) == {"act": "refused", "tag": "council:nomination:not_recommended"}
 

@@ -59,7 +59,7 @@ def list_actor_violations(registrar):
 def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(province):
     round_ = province.round("vhxh", 2023, "truong-khoi")
     set_parent(province, OUTSIDER)
-    province.done(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))
+    province.record_request(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))
     set_parent(province, "")
     notices = province.database.case_queries.list_notices(province.actor(CHILD), province.now).items
     assert [one.code for one in notices] == ["parent_removed", "parent_acted", "parent_set"]
@@ -79,15 +79,15 @@ def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(provi
 
 def check_tasks_and_acts_of_parents(registrar):
     round_ = registrar.round("vhxh", 2023, "truong-khoi")
-    case = registrar.proposed(round_, CHILD, FLAG)
+    case = registrar.record_proposal(round_, CHILD, FLAG)
     for parent_id, has_say in ((OUTSIDER, True), (MEMBER, False)):
         set_parent(registrar, parent_id)
         tasks = registrar.database.case_queries.list_user_tasks(registrar.actor(parent_id), registrar.now)
         assert any(task.scope_id == CHILD for task in tasks) is has_say
-        round_ = registrar.done(round_, SubmitSelfScore(as_in_1_1(registrar, parent_id), CHILD, Decimal(10)))
+        round_ = registrar.record_request(round_, SubmitSelfScore(as_in_1_1(registrar, parent_id), CHILD, Decimal(10)))
         assert list_actor_violations(registrar) == ([] if has_say else [("two_accounts", round_.chain)])
         round_ = registrar.record_and_reload(forget_scores(registrar, round_))
-    registrar.done(case, Withdraw(as_in_1_1(registrar, MEMBER), "Rút"))
+    registrar.record_request(case, Withdraw(as_in_1_1(registrar, MEMBER), "Rút"))
     assert list_actor_violations(registrar) == [("two_accounts", round_.chain), ("two_accounts", case.chain)]
     listed = list_exceptions(registrar, "by_parent")
     assert [one.details["inherited_from"] for one in listed] == [MEMBER, MEMBER, OUTSIDER]
@@ -112,12 +112,12 @@ def test_postgresql_finds_the_same(postgres_url, tmp_path):
 
 
 def test_an_act_of_a_former_parent_is_reported(province):
-    case = province.proposed(province.round("vhxh", 2023, "truong-khoi"), CHILD, FLAG)
+    case = province.record_proposal(province.round("vhxh", 2023, "truong-khoi"), CHILD, FLAG)
     set_parent(province, OUTSIDER)
     act = province.act(province.actor("so-noi-vu"))
     ending = UnitEnding(act.at.date() - timedelta(days=1), "1", MEMBER)
     province.database.units.merge_or_dissolve(CHILD, ending, act.actor, act.key, act.at)
-    province.done(case, Withdraw(province.actor(MEMBER), "Rút"))
+    province.record_request(case, Withdraw(province.actor(MEMBER), "Rút"))
     assert list_actor_violations(province) == []
     withdrawn = province.database.case_queries.get_nomination(case.id)
     province.moved(withdrawn, NominationAct.PROPOSE, province.act(as_in_1_1(province, OUTSIDER)))
@@ -139,17 +139,19 @@ def test_a_count_that_its_authors_substitute_confirmed_is_reported(registrar):
     sitting, _ = registrar.convene("s-paper", [registrar.appraise(case)])
     secretary, present = registrar.actor("thu-ky"), tuple(seat.account_id for seat in sitting.voting)
     votes = (PaperVotes(case.id, sitting.members),)
-    sitting = registrar.done(sitting, EnterPaperCount(secretary, LONG_AGO, sitting.members, votes, present, 0, FILE))
+    sitting = registrar.record_request(
+        sitting, EnterPaperCount(secretary, LONG_AGO, sitting.members, votes, present, 0, FILE)
+    )
     held = tuple(replace(one, in_place_of=secretary.account_id) for one in secretary.appointments)
     substitute = replace(registrar.actor(MEMBER), appointments=held)
-    registrar.done(sitting, ConfirmPaperCount(substitute, sitting.paper_counts[0].ballot_id))
+    registrar.record_request(sitting, ConfirmPaperCount(substitute, sitting.paper_counts[0].ballot_id))
     assert list_actor_violations(registrar) == [("two_accounts", sitting.chain)]
 
 
 async def test_the_history_and_the_notices_name_the_parent(visitor, populated):
     set_parent(populated, OUTSIDER)
-    case = populated.proposed(populated.database.case_queries.get_round("2023.vhxh"), CHILD, FLAG)
-    populated.done(case, Withdraw(populated.actor(OUTSIDER), "Rút"))
+    case = populated.record_proposal(populated.database.case_queries.get_round("2023.vhxh"), CHILD, FLAG)
+    populated.record_request(case, Withdraw(populated.actor(OUTSIDER), "Rút"))
     parent = populated.database.case_queries.get_unit(OUTSIDER).name
     assert f"thuộc đơn vị cấp trên {parent}" in (await open_as(visitor, CHILD, f"/nominations/{case.id}/history")).words
     assert f"thuộc {parent} đã làm thay" in (await visitor.get("/notices")).text

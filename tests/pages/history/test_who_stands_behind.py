@@ -14,7 +14,7 @@ from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 pytestmark = pytest.mark.slow
 
@@ -74,7 +74,7 @@ def test_a_council_member_is_not_said_to_vote_on_their_own_behalf(populated):
 
 def test_a_page_of_lines_costs_one_question_more(populated):
     queries = populated.database.case_queries
-    with sent_to(populated.database.engine) as sent:
+    with capture_statements(populated.database.engine) as sent:
         lines = queries.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items
     assert len([one for one in lines if one.caused_by]) > 20
     assert len(sent) == 2

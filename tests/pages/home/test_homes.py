@@ -15,7 +15,7 @@ from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 FLAG_OF_UNIT = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -67,7 +67,7 @@ async def test_a_renamed_units_cases_are_found_by_every_name(registrar, tmp_path
     name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
     registrar.database.units.rename_unit("so-y-te", name, registrar.actor("so-noi-vu"), "r-1", registrar.now)
     own = await build_app(registrar.database, tmp_path)
-    async with visit(own) as visitor:
+    async with open_http_client(own) as visitor:
         await sign_in(visitor, "so-noi-vu")
         for text in ("so y te", "suc khoe"):
             page = await visitor.get("/nominations", params={"text": text})
@@ -165,7 +165,7 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
     """It is listed last and says who is awaited, also as a task in the API."""
     case = populated.database.case_queries.get_nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
-    populated.done(case, asking)
+    populated.record_request(case, asking)
     page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words
     assert "Chờ Sở Công Thương cho ý kiến" in page
     assert "Mở việc gấp nhất" not in page

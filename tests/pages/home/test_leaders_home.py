@@ -18,9 +18,9 @@ async def test_adopting_is_the_main_step_also_while_cross_checks_are_missing(pop
     populated.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2021, LEADER, DEPUTY, UNITS))
     round_ = populated.round("noi-chinh", 2021, LEADER)
     later = datetime.now(UTC) + timedelta(days=400)
-    round_ = populated.done(round_, ExtendScoring(populated.actor(LEADER), later, "Chờ số liệu"))
+    round_ = populated.record_request(round_, ExtendScoring(populated.actor(LEADER), later, "Chờ số liệu"))
     for unit in UNITS:
-        round_ = populated.done(round_, SubmitSelfScore(populated.actor(unit), unit, Decimal(95)))
+        round_ = populated.record_request(round_, SubmitSelfScore(populated.actor(unit), unit, Decimal(95)))
     await sign_in(visitor, LEADER)
     home = (await visitor.get("/tasks")).text
     assert "Còn 3 đơn vị chưa được chấm chéo" in home

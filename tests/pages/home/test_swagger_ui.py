@@ -10,7 +10,7 @@ from api.web.swagger import EXAMPLE_PAPERS, ROUTE_SECTIONS, TOKEN_PATH
 from suyton.wording import Wording
 from tests.api.callers import API, sign_in_client
 from tests.architecture.source import ROOT
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.fixtures.province import PASSWORD
 from tests.support.not_run import needs_chromium
 
@@ -91,7 +91,7 @@ async def execute(operation):
 async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_network(
     browser, whole_site, anonymous_client
 ):
-    async with window(browser, whole_site, script=True) as page:
+    async with open_window(browser, whole_site, script=True) as page:
         page.set_default_timeout(60_000)
         problems = []
         page.on("console", lambda message: message.type == "error" and problems.append(message.text))

@@ -5,7 +5,7 @@ import httpx
 from tests.pages.signing_in import sign_in
 
 
-async def text(visitor: httpx.AsyncClient, login: str, url: str) -> str:
+async def read_html_as(visitor: httpx.AsyncClient, login: str, url: str) -> str:
     await sign_in(visitor, login)
     answer = await visitor.get(url)
     assert answer.status_code == 200

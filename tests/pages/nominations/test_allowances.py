@@ -10,7 +10,7 @@ from tests.api.callers import build_auditor, read_problem, sign_in_client
 from tests.factories.blanks import FLAG, blank_decision
 from tests.fixtures.province import get_this_year
 from tests.pages.page_checks import check_page_is_whole
-from tests.pages.page_reading import open_page, open_review, read_page, send_through_review
+from tests.pages.page_reading import open_page, open_review, read_page, submit_through_review
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -41,7 +41,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
     assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text
-    review = await send_through_review(visitor, form, typed | {"number": "1"})
+    review = await submit_through_review(visitor, form, typed | {"number": "1"})
     assert "nhiều nhất 1 cho mỗi đơn vị đề nghị; chỉ cho Sở Y tế" in review.words
     for url in ("/rules", "/rules/own/allowance.moi-so", f"/rules/2026-10/awards/{MERIT}"):
         check_page_is_whole(page := await open_page(visitor, url), url)
@@ -115,9 +115,9 @@ async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(
     assert "hạn mức 3 không thể đạt được" in read_page((await submit(visitor, form, **typed)).text).words
 
     quota = (await open_page(visitor, f"/rules/own/bloc_ballot.quota?award_id={FLAG}")).form("set_rule")
-    review = await send_through_review(visitor, quota, {"value": "3", **source})
+    review = await submit_through_review(visitor, quota, {"value": "3", **source})
     assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua do Bộ" in review.words
-    review = await send_through_review(visitor, form, typed)
+    review = await submit_through_review(visitor, form, typed)
     assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
 
     change = (await open_page(visitor, f"/rules/own/allowance.khoi-lon?award_id={FLAG}")).form("set_allowance")

@@ -9,9 +9,9 @@ from playwright.async_api import Browser, Page, Route, expect
 
 from suyton.domain.nomination.requests import ReturnForSupplement
 from tests.factories.blanks import MERIT
-from tests.fixtures.browser import PATIENCE_MS, window
-from tests.pages.page_reading import open_page, read_page, send, without_papers
-from tests.pages.signing_in import enter, open_as, sign_in
+from tests.fixtures.browser import PATIENCE_MS, open_window
+from tests.pages.page_reading import drop_file_fields, open_page, read_page, submit_form
+from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -33,8 +33,8 @@ def list_drafts(populated):
 
 @pytest.fixture
 async def page(browser: Browser, site: str) -> AsyncIterator[Page]:
-    async with window(browser, site, script=True) as opened:
-        await enter(opened, UNIT)
+    async with open_window(browser, site, script=True) as opened:
+        await sign_in_browser(opened, UNIT)
         await opened.goto(PERSON)
         yield opened
 
@@ -159,7 +159,7 @@ async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_draft
     await sign_in(visitor, UNIT)
     forms = {name: (await open_page(visitor, FORM)).form("propose") for name in ("Khoa Nhi", "Khoa Sản")}
     for name, form in forms.items():
-        await send(visitor, form, {"subject_name": name, "review": "look"})
+        await submit_form(visitor, form, {"subject_name": name, "review": "look"})
     reopened = [(await open_page(visitor, one.place)).form("propose") for one in list_drafts()]
     assert {form.value("subject_name") for form in reopened} == set(forms)
 
@@ -167,17 +167,17 @@ async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_draft
 async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(visitor, list_drafts):
     form = (await open_as(visitor, UNIT, FORM)).form("propose")
     earlier = {"draft_id": "", "draft_loaded": "", "draft_revision": ""}
-    await send(visitor, form, earlier | {"subject_name": "Khoa Nhi", "review": "keep"})
+    await submit_form(visitor, form, earlier | {"subject_name": "Khoa Nhi", "review": "keep"})
     form = (await open_page(visitor, list_drafts()[0].place)).form("propose")
     assert form.value("subject_name") == "Khoa Nhi"
-    assert (await send(visitor, form, {"review": "keep"})).status_code == 303
+    assert (await submit_form(visitor, form, {"review": "keep"})).status_code == 303
 
 
 @pytest.mark.slow
 async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(visitor, populated):
-    case = populated.proposed(populated.database.case_queries.get_round("2024.vhxh"), "so-y-te", MERIT)
+    case = populated.record_proposal(populated.database.case_queries.get_round("2024.vhxh"), "so-y-te", MERIT)
     asked = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))
-    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", asked))
+    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", asked))
     url = f"/nominations/{case.id}"
     await sign_in(visitor, "so-y-te")
     older, newer = [(await open_page(visitor, url)).form("resubmit") for _ in range(2)]
@@ -187,11 +187,11 @@ async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(
         (REPORT, ("c.pdf", build_plain_pdf() + b"\n")),
     ]
     files.append((REPORT, ("d.pdf", b"")))
-    answer = await visitor.post(newer.action, data=without_papers(newer.untouched) | {"review": "keep"}, files=files)
+    answer = await visitor.post(newer.action, data=drop_file_fields(newer.untouched) | {"review": "keep"}, files=files)
     assert all(f"Không nhận “{name}”" in read_page(answer.text).form("resubmit").text for name in ("a.pdf", "d.pdf"))
 
-    assert (await send(visitor, older, {"review": "keep"})).status_code == 409
-    assert (await send(visitor, older, {})).status_code == 409, "nor may it send its older text"
+    assert (await submit_form(visitor, older, {"review": "keep"})).status_code == 409
+    assert (await submit_form(visitor, older, {})).status_code == 409, "nor may it send its older text"
     assert len((await open_page(visitor, url)).form("resubmit").untouched["kept"]) == 2
 
 

@@ -63,11 +63,11 @@ def _further(registrar: Registrar) -> list[Nomination]:
     awarded = replace(third, stage=_S.AWARDED)
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
     lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
-    made = registrar.done(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
+    made = registrar.record_request(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
     asked = replace(third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0)
     return [
         registrar.process(asked, _A.RECOMMEND),
-        registrar.done(made, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")),
+        registrar.record_request(made, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")),
         acclaimed,
         recommended,
         registrar.process(awarded, _A.CANCEL),

@@ -13,7 +13,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import CharacterUnprintable
 from suyton.domain.task import Task
 from tests.factories.blanks import FLAG, MERIT
-from tests.pages.nominations.case_pages import text
+from tests.pages.nominations.case_pages import read_html_as
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 
@@ -22,7 +22,7 @@ RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
 
 
 async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visitor):
-    page = read_page(await text(visitor, "so-y-te", RETURNED))
+    page = read_page(await read_html_as(visitor, "so-y-te", RETURNED))
     assert "Thiếu xác nhận thuế" in page.text
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
@@ -36,13 +36,13 @@ async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visito
     ],
 )
 async def test_each_part_of_a_case_has_its_url(visitor, part, expected):
-    page = read_page(await text(visitor, "kiem-toan", f"{AWARDED}/{part}"))
+    page = read_page(await read_html_as(visitor, "kiem-toan", f"{AWARDED}/{part}"))
     assert f"{AWARDED}/{part}" in page.links
     assert [one for one in expected if one not in page.text] == []
 
 
 async def test_only_the_central_bodies_read_the_councils_count(visitor):
-    page_text = await text(visitor, "ban-dan-toc", f"{AWARDED}/votes")
+    page_text = await read_html_as(visitor, "ban-dan-toc", f"{AWARDED}/votes")
     assert "10/10 đồng ý" in page_text
     assert "13/15" not in page_text
 
@@ -66,9 +66,9 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
 
 
 async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
-    page = read_page(await text(visitor, "so-noi-vu", RETURNED))
+    page = read_page(await read_html_as(visitor, "so-noi-vu", RETURNED))
     handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
-    assert "không mở được để xem" in await text(visitor, "so-noi-vu", handed_in)
+    assert "không mở được để xem" in await read_html_as(visitor, "so-noi-vu", handed_in)
 
 
 async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, app, monkeypatch):
@@ -76,7 +76,7 @@ async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, ap
         raise CharacterUnprintable(sign="🎉")
 
     monkeypatch.setattr(app.state.container.paper_sources.renderer, "render", refuse)
-    page = await text(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
+    page = await read_html_as(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
     assert "Không in được ký tự “🎉”" in page
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
@@ -89,7 +89,7 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
     )
     monkeypatch.setattr("api.pages.nominations.view.list_nomination_and_parent_tasks", lambda *_: others)
     monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
-    page = await text(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
+    page = await read_html_as(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
     assert "Chấm chéo" not in page
     assert "Sở Y tế" not in page
     assert "Đơn vị chưa phải làm gì" in page

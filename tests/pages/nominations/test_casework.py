@@ -7,9 +7,9 @@ import pytest
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.nominations.case_pages import CASE, ID
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 ROLE = {"office": "standing_officer/so-noi-vu", "begins_on": datetime.now(HANOI).date().isoformat()}
 COLLEAGUE = "so-xay-dung"
@@ -17,7 +17,7 @@ COLLEAGUE = "so-xay-dung"
 
 @pytest.fixture
 async def client(registrar, tmp_path):
-    async with visit(await build_app(registrar.database, tmp_path / "store")) as client:
+    async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as client:
         yield client
 
 
@@ -110,7 +110,7 @@ async def test_an_office_of_one_is_not_asked(client):
 async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, registrar, colleague):
     page = await open_as(client, "so-noi-vu", CASE)
     for _ in range(2):
-        assert (await send(client, page.form("take_dossier"), {})).status_code == 303
+        assert (await submit_form(client, page.form("take_dossier"), {})).status_code == 303
     assert len(registrar.database.case_queries.list_chain_entries(f"casework:{ID}")) == 1
     assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
     assert "Người thụ lý: " in (await open_page(client, "/tasks")).words
@@ -119,10 +119,12 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
         assert any(link.startswith(CASE) for link in (await open_page(client, url)).links) is is_listed, url
 
     await colleague.do(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
-    refused = await send(client, page.form("assign_officer"), {"officer_id": "so-noi-vu"})
+    refused = await submit_form(client, page.form("assign_officer"), {"officer_id": "so-noi-vu"})
     assert refused.status_code == 409
     assert "đang thụ lý hồ sơ này" in refused.text
-    assert (await send(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})).status_code == 303
+    assert (
+        await submit_form(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})
+    ).status_code == 303
     assert ID in await list_ids(colleague, "unassigned")
     assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{ID}")).words
 

@@ -83,4 +83,4 @@ async def test_the_api_gives_the_hint_to_the_standing_body_alone(visitor, copied
     (hint,) = await office.read_list(path)
     assert "ban-dan-toc" in hint["nomination_id"]
     assert hint["has_same_summary"]
-    assert read_problem(await unit.ask(path)) == (403, "not_authorised")
+    assert read_problem(await unit.get(path)) == (403, "not_authorised")

@@ -3,23 +3,23 @@
 import pytest
 
 from tests.fixtures.province import load_rule_packs
-from tests.pages.nominations.case_pages import text
+from tests.pages.nominations.case_pages import read_html_as
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-BOOK = load_rule_packs().select_rulebook_for_year(2023)
-APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
-SIGNING = BOOK.signing_limit_working_days.citation.source
+RULEBOOK = load_rule_packs().select_rulebook_for_year(2023)
+APPRAISAL = RULEBOOK.appraisal_limit_working_days.citation.source
+SIGNING = RULEBOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
 
 
 async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
-    assert f"theo {APPRAISAL}" in await text(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")
+    assert f"theo {APPRAISAL}" in await read_html_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")
 
 
 async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(visitor):
-    page = await text(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
+    page = await read_html_as(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
     assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page
     assert "Thời hạn của cơ quan xét đang dừng vì hồ sơ đã trả lại" in page
 

@@ -4,9 +4,9 @@ import pytest
 
 from tests.api.callers import MERIT, make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.stages import create_nomination_at
-from tests.pages.page_reading import open_page, open_review, read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, open_page, open_review, read_page
 from tests.pages.signing_in import open_as
-from tests.support.papers.paper_office import DOSSIER, day, do_act
+from tests.support.papers.paper_office import DOSSIER, do_act, format_day_ahead
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 from tests.support.waiting import wait_until
 
@@ -54,7 +54,9 @@ async def test_fields_that_the_unit_empties_on_the_page_are_empty_on_the_case_an
 ):
     form = (await open_as(anonymous_client, UNIT, returned)).form("resubmit")
     emptied = dict.fromkeys(("honorific", "address", "merit"), "")
-    assert (await anonymous_client.post(form.action, data=without_papers(form.untouched | emptied))).status_code == 303
+    assert (
+        await anonymous_client.post(form.action, data=drop_file_fields(form.untouched | emptied))
+    ).status_code == 303
     case = service.database.case_queries.get_nomination(returned.rpartition("/")[2])
     assert (case.merit, case.name_on_paper) == ("", f"{case.subject_name}, Bác sĩ, {case.unit_name}")
     assert "Trạm y tế Sai" not in case.title
@@ -71,7 +73,7 @@ async def test_a_third_other_document_joins_the_first_two_and_each_can_be_remove
     page = await open_as(anonymous_client, UNIT, returned)
     assert ("khac-1.pdf" in page.words, "khac-2.pdf" in page.words) == (True, True)
     form, third = page.form("resubmit"), {"paper:other": ("khac-3.pdf", build_plain_pdf("khac 3"), "application/pdf")}
-    data = without_papers(form.untouched) | {"remove": identify(await unit.read(returned), "other")}
+    data = drop_file_fields(form.untouched) | {"remove": identify(await unit.read(returned), "other")}
     assert (await anonymous_client.post(form.action, data=data, files=third)).status_code == 303
     assert "khac-1.pdf" not in [one["name"] for one in (await unit.read(returned))["dossier"]]
     for tab in ("", "/history"):
@@ -123,7 +125,12 @@ async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_empti
 
 
 async def test_a_unit_sees_its_headcount_in_a_movement_and_can_empty_it(anonymous_client, service, unit):
-    launch = {"name": f"Phong trào {make_name()}", "begins_on": day(), "ends_on": day(90), "plan": "Thi đua"}
+    launch = {
+        "name": f"Phong trào {make_name()}",
+        "begins_on": format_day_ahead(),
+        "ends_on": format_day_ahead(90),
+        "plan": "Thi đua",
+    }
     id_ = await do_act(await sign_in_client(anonymous_client, OFFICE), "/movements", launch)
     joining = {"unit_id": UNIT, "award_ids": [MERIT], "targets": "Đúng hạn", "headcount": 25}
     await unit.do(f"/movements/{id_}/registrations", joining)

@@ -16,7 +16,7 @@ WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
 
 async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(populated, visitor):
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
-    populated.done(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
+    populated.record_request(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_central in (("so-noi-vu", True), ("so-van-hoa", False)):
         await sign_in(visitor, login)
         pages = [(await visitor.get(f"{PAGE}{part}")).text for part in ("", "/history")]

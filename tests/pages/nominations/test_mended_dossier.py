@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.nomination.dossier_versions import sort_dossier_versions
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.factories.blanks import MERIT
-from tests.pages.page_reading import read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, read_page
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -29,10 +29,14 @@ def files(app):
 
 def send_again(registrar, unit_id, *dossiers):
     """Have a case of the unit returned and sent again once for each dossier."""
-    case = registrar.proposed(registrar.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
+    case = registrar.record_proposal(registrar.database.case_queries.get_round("2024.vhxh"), unit_id, MERIT)
     for papers in dossiers:
-        case = registrar.done(case, ReturnForSupplement(registrar.actor("pho-khoi"), "Thiếu số liệu", (REPORT,)))
-        case = registrar.done(case, Resubmit(registrar.actor(unit_id), dossier=papers, remark="Đã thêm số liệu"))
+        case = registrar.record_request(
+            case, ReturnForSupplement(registrar.actor("pho-khoi"), "Thiếu số liệu", (REPORT,))
+        )
+        case = registrar.record_request(
+            case, Resubmit(registrar.actor(unit_id), dossier=papers, remark="Đã thêm số liệu")
+        )
     return case
 
 
@@ -73,9 +77,9 @@ async def test_the_blocs_paper_is_never_the_units_new_one(populated, files):
 
 
 async def test_a_reworded_summary_is_pointed_out(visitor, populated):
-    case = populated.proposed(populated.database.case_queries.get_round("2024.vhxh"), "bao-hiem", MERIT)
-    case = populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu"))
-    populated.done(case, Resubmit(populated.actor("bao-hiem"), summary="Giúp 200 trẻ em."))
+    case = populated.record_proposal(populated.database.case_queries.get_round("2024.vhxh"), "bao-hiem", MERIT)
+    case = populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu"))
+    populated.record_request(case, Resubmit(populated.actor("bao-hiem"), summary="Giúp 200 trẻ em."))
     words = (await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")).words
     assert "Nội dung đã sửa: tóm tắt thành tích" in words
     assert "Giúp 200 trẻ em." in words
@@ -85,18 +89,18 @@ async def test_a_paper_that_is_asked_for_again_is_not_missing_and_a_new_file_say
     visitor, populated, files
 ):
     case = send_again(populated, "cao-dang", (files["old"],))
-    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu", (REPORT,)))
+    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu", (REPORT,)))
     page = await open_as(visitor, "cao-dang", f"/nominations/{case.id}")
     assert "Thiếu Báo cáo thành tích" not in page.words
     form, upload = page.form("resubmit"), {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
-    answer = await visitor.post(form.action, data=without_papers(form.untouched) | {"review": "look"}, files=upload)
+    answer = await visitor.post(form.action, data=drop_file_fields(form.untouched) | {"review": "look"}, files=upload)
     assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words
     assert f'name="remove" value="{REPORT}' not in answer.text
 
 
 async def test_a_returned_dossier_is_not_called_complete_and_says_who_settles_its_conditions(visitor, populated):
     case = send_again(populated, "so-van-hoa")
-    populated.done(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu"))
+    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu"))
     page = await open_as(visitor, "so-van-hoa", f"/nominations/{case.id}")
     assert f"Đủ {len(case.dossier)} giấy tờ" not in page.words
     assert "Cán bộ thẩm định sẽ xác nhận" in page.words

@@ -19,13 +19,13 @@ async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(popu
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
     with_publication = replace(case, publication=Publication(30))
-    published = populated.done(with_publication, InviteObjections(office))
+    published = populated.record_request(with_publication, InviteObjections(office))
     text = (await open_page(visitor, "/published")).text
     proposed, decided = text.split("Đã có quyết định")
     assert case.unit_name in proposed
     assert case.unit_name not in decided
 
-    populated.done(published, RecordObjection(office, OBJECTION))
+    populated.record_request(published, RecordObjection(office, OBJECTION))
     for login, reads in (("so-noi-vu", True), ("so-van-hoa", False)):
         page = await open_as(visitor, login, f"/nominations/{CASE}")
         assert (OBJECTION in page.text) is reads

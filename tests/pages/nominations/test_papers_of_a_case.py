@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.nomination.procedure import NominationAct
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -62,7 +62,7 @@ async def open_uploaded_report(registrar, folder, content, media_type):
     returned = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = registrar.act(registrar.actor("so-y-te"), "", report)
     registrar.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, report))
-    async with visit(app) as visitor:
+    async with open_http_client(app) as visitor:
         return await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
 
 

@@ -22,7 +22,7 @@ from suyton.papers.merits import format_merit_citation
 from suyton.papers.submission_letter import format_achievement_period
 from tests.api.callers import MERIT, read_problem, sign_in_client
 from tests.factories.registrar import PAPER
-from tests.pages.page_reading import open_page, read_page, without_papers
+from tests.pages.page_reading import drop_file_fields, open_page, read_page
 from tests.pages.signing_in import open_as
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -57,7 +57,7 @@ async def find_form_url(visitor, name):
 
 async def send_form(visitor, form, typed):
     files = {name: ("a.pdf", build_plain_pdf(), "application/pdf") for name in form.fields if name.startswith("paper:")}
-    return await visitor.post(form.action, data=without_papers(form.untouched) | TYPED | typed, files=files)
+    return await visitor.post(form.action, data=drop_file_fields(form.untouched) | TYPED | typed, files=files)
 
 
 @pytest.mark.slow
@@ -123,7 +123,7 @@ async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, propose
         form = (await open_page(visitor, url)).form("propose")
         assert form.untouched["summary"][0] == f"{name} cứu người"
         paper_url = re.search(r'formaction="([^"]*docx[^"]*)"', (await visitor.get(url)).text)[1]
-        paper = await visitor.post(unescape(paper_url), data=without_papers(form.untouched) | {"review": "keep"})
+        paper = await visitor.post(unescape(paper_url), data=drop_file_fields(form.untouched) | {"review": "keep"})
         paper = await visitor.get(paper.headers["location"])
         assert name in ZipFile(BytesIO(paper.content)).read("word/document.xml").decode()
 

@@ -135,8 +135,8 @@ async def test_a_contrary_declaration_is_shown_and_not_overridden(visitor, popul
 async def test_a_click_on_a_page_from_before_a_mending_confirms_nothing(visitor, populated):
     _, fields = await tick_first_condition(visitor)
     case = populated.database.case_queries.get_nomination(CASE.rpartition("/")[2])
-    case = populated.done(case, ReturnForSupplement(populated.actor("so-noi-vu"), "Thiếu số liệu"))
-    populated.done(case, Resubmit(populated.actor("so-van-hoa"), remark="Đã sửa"))
+    case = populated.record_request(case, ReturnForSupplement(populated.actor("so-noi-vu"), "Thiếu số liệu"))
+    populated.record_request(case, Resubmit(populated.actor("so-van-hoa"), remark="Đã sửa"))
     before = populated.database.subject_records.file("so-van-hoa").facts
     assert (await visitor.post(PASS, data=fields | {"remark": "Đã xem"})).status_code == 422
     assert populated.database.subject_records.file("so-van-hoa").facts == before

@@ -51,7 +51,7 @@ class Desk:
         return [one for one in self.records.file(self.id).facts if one.standing is FactStanding.CONFIRMED]
 
     def do(self, request, login, *values, **fields):
-        self.registrar.done(self.case, request(self.registrar.actor(login), *values, **fields))
+        self.registrar.record_request(self.case, request(self.registrar.actor(login), *values, **fields))
 
     def undo(self, login=OFFICE):
         self.do(TakeBack, login, before=self.registrar.database.cases.nomination_before(self.case))

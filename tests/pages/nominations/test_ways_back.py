@@ -8,7 +8,7 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.api.nominations.stages import DEPUTY, STANDING_BODY, UNIT, advance_nomination, create_nomination_at
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.page_reading import open_page, open_review, send, send_through_review
+from tests.pages.page_reading import open_page, open_review, submit_form, submit_through_review
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_office import send_with_retries
 from tests.support.papers.plain_papers import SECRET
@@ -34,7 +34,7 @@ async def visitor(service):
 async def withdraw(visitor, path):
     """Withdraw the nomination on its page; return the review page, and the nomination's page with the receipt."""
     form = (await open_as(visitor, UNIT, path)).form("withdraw")
-    return await send_through_review(visitor, form, {"reason": "Nhầm"}), await open_page(visitor, path)
+    return await submit_through_review(visitor, form, {"reason": "Nhầm"}), await open_page(visitor, path)
 
 
 async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_reports(anonymous_client, visitor):
@@ -47,7 +47,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
 
     _, page = await withdraw(visitor, path)
     assert "Đề nghị lại" not in page.words
-    assert (await send(visitor, page.form("take_back"), {})).status_code == 303
+    assert (await submit_form(visitor, page.form("take_back"), {})).status_code == 303
     assert (await unit.read(path))["stage"] == "acclaimed"
 
     await withdraw(visitor, path)
@@ -71,7 +71,7 @@ async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, 
     office = await sign_in_client(anonymous_client, STANDING_BODY)
     assert (await office.act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
     form = (await open_as(visitor, STANDING_BODY, path)).form("refuse")
-    await send_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
+    await submit_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
     assert (await office.read(path))["stage"] == "refused"
 
 

@@ -19,7 +19,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.pages.offered.walk import Walk, start_workflows
 from tests.pages.page_checks import LOGINS
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 
 pytestmark = [pytest.mark.slow, pytest.mark.longest]
 
@@ -59,7 +59,7 @@ async def demonstration(played, tmp_path, monkeypatch):
 async def test_every_offered_action_is_completed_and_stores_its_values(demonstration, is_thorough):
     async with AsyncExitStack() as stack:
         accepted = stack.enter_context(record_accepted_forms())
-        browsers = {login: await stack.enter_async_context(visit(demonstration.app)) for login in LOGINS}
+        browsers = {login: await stack.enter_async_context(open_http_client(demonstration.app)) for login in LOGINS}
         for login, browser in browsers.items():
             await sign_in(browser, login)
         walk = Walk(demonstration, browsers, is_thorough)

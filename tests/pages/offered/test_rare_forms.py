@@ -11,14 +11,14 @@ from suyton.adapters.persistence.accounts.credentials import hash_secret
 from suyton.adapters.persistence.accounts.passkeys import Passkey
 from suyton.adapters.persistence.tables.bodies import SessionRow, UnitRow
 from tests.api.callers import sign_in_client
-from tests.factories.populated import AWAITED, BY_TABLE, FILLED, LEADER
+from tests.factories.populated import LEADER, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.pages.admin.new_person import NEW
 from tests.pages.offered.actions import complete_form
 from tests.pages.offered.snapshots import complete_and_find_stored
 from tests.pages.page_checks import IN_APPRAISAL
-from tests.pages.page_reading import csrf_of, open_page, read_page
+from tests.pages.page_reading import fetch_csrf_token, open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
@@ -26,13 +26,13 @@ pytestmark = pytest.mark.slow
 
 @pytest.mark.completes("/account/sessions", "/account/tokens/{token_id}/end")
 async def test_a_user_ends_a_token_and_the_other_sessions(app, visitor):
-    async with visit(app) as program, visit(app) as elsewhere:
+    async with open_http_client(app) as program, open_http_client(app) as elsewhere:
         caller = await sign_in_client(program, "so-lao-dong")
         await sign_in(elsewhere, "so-lao-dong")
         await sign_in(visitor, "so-lao-dong")
         await complete_form(visitor, "/account", "end_token")
         await complete_form(visitor, "/account", "end_sessions")
-        assert (await caller.ask("/tasks")).status_code == 401
+        assert (await caller.get("/tasks")).status_code == 401
         assert (await elsewhere.get("/tasks")).status_code == 303
 
 
@@ -123,7 +123,7 @@ async def test_a_signer_takes_up_a_paper_that_an_earlier_release_left_for_later(
 @pytest.mark.completes("/signing/all")
 async def test_the_button_for_all_papers_leads_to_their_review_without_the_pin(visitor):
     await sign_in(visitor, "van-thu")
-    typed = {"csrf": await csrf_of(visitor), "key": "k", "act": "issue", "publish": "yes", "secret": "1234"}
+    typed = {"csrf": await fetch_csrf_token(visitor), "key": "k", "act": "issue", "publish": "yes", "secret": "1234"}
     assert (await visitor.post("/signing/all", data=typed)).headers["location"] == "/signing/all?act=issue&publish=yes"
 
 
@@ -136,18 +136,30 @@ async def test_the_button_for_all_papers_leads_to_their_review_without_the_pin(v
 async def test_each_grid_adds_up_what_is_typed(visitor):
     for page, act, typed, output, total in (
         ("score-table", "adopt_score_table", {"maximum:0": "57"}, "total", "97"),
-        (f"sheets/{AWAITED}", "submit_self_sheet", {"points:I.1": "41,5", "points:I.2": "2"}, "total", "43,5"),
-        ("scores?missing=1", "adopt_scores", {f"points:{FILLED}:I.1": "59"}, f"total:{FILLED}", "100"),
+        (
+            f"sheets/{UNIT_WITHOUT_SHEET}",
+            "submit_self_sheet",
+            {"points:I.1": "41,5", "points:I.2": "2"},
+            "total",
+            "43,5",
+        ),
+        (
+            "scores?missing=1",
+            "adopt_scores",
+            {f"points:{UNIT_WITH_FILLED_SHEET}:I.1": "59"},
+            f"total:{UNIT_WITH_FILLED_SHEET}",
+            "100",
+        ),
     ):
-        form = (await open_as(visitor, LEADER, f"/rounds/{BY_TABLE}/{page}")).form(act)
+        form = (await open_as(visitor, LEADER, f"/rounds/{ROUND_WITH_TABLE}/{page}")).form(act)
         answer = await visitor.post(form.attributes["data-sum"], data=form.untouched | typed)
         assert answer.json()[output] == total
 
 
 @pytest.mark.completes("/rounds/{round_id}/sheets/{unit_id}/reading", status=200)
 async def test_a_downloaded_sheet_is_read_back_into_its_form(visitor):
-    url = f"/rounds/{BY_TABLE}/sheets/{FILLED}"
-    page = await open_as(visitor, FILLED, url)
+    url = f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITH_FILLED_SHEET}"
+    page = await open_as(visitor, UNIT_WITH_FILLED_SHEET, url)
     form, file = page.form("read_sheet"), await visitor.get(f"{url}/file")
     answer = await visitor.post(form.action, data=form.untouched, files={"file": ("phieu.xlsx", file.content)})
     read, shown = (one.form("submit_self_sheet").value("points:I.1") for one in (read_page(answer.text), page))

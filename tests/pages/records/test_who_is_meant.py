@@ -16,10 +16,10 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.own_rule_requests import SetAward
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.registrar import PAPER
-from tests.pages.features.history_import.importing import Site, paste
+from tests.pages.features.history_import.importing import Site, build_pasted_table
 from tests.pages.offered.snapshots import complete_and_find_stored
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -69,7 +69,7 @@ async def office(app, populated, monkeypatch):
         return example_receipt(draft.chain, "unit:nomination:proposed", "in_appraisal")
 
     monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_as_its_workflow_would)
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         yield Office(populated, *[await sign_in_client(client, one) for one in ("so-y-te", "so-van-hoa", "so-noi-vu")])
 
 
@@ -118,7 +118,7 @@ async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_st
         f"subject:{own.subject_id}"
     ]
 
-    assert (await office.culture.ask(f"/subjects/{own.subject_id}")).status_code == 404
+    assert (await office.culture.get(f"/subjects/{own.subject_id}")).status_code == 404
     url = f"/nominations/{case.id}/eligibility"
     answers = [(await client.read(url))["answer"] for client in (office.standing, office.culture)]
     assert answers == ["not_eligible", "cannot_tell"]
@@ -249,7 +249,7 @@ async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_t
         act = office.registrar.act(office.database.accounts.get_actor("so-noi-vu"))
         step = apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act, apply_effects=lambda to: Change(to, noted))
         office.registrar.record_and_reload(step)
-        texts = [(await one.ask("/history", chain=case.chain)).text for one in (office.standing, office.culture)]
+        texts = [(await one.get("/history", chain=case.chain)).text for one in (office.standing, office.culture)]
         assert ["rating:2022" in text for text in texts] == [True, is_told]
 
 
@@ -274,7 +274,7 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
     honoured = await office.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
     assert honoured[-1]["subject_id"] == holder.subject_id
     assert "Thêm" not in str(
-        (await office.standing.do("/history-imports/preview", {"pasted": paste(*rows)}))["changes"]
+        (await office.standing.do("/history-imports/preview", {"pasted": build_pasted_table(*rows)}))["changes"]
     )
 
     moved = await office.propose(office.health, **nominee, birth="1965")

@@ -6,63 +6,106 @@ import pytest
 
 from api.web.auth.identity import LANGUAGE_COOKIE
 from suyton.domain.round.score_table import FinalSheet, SheetLine
-from tests.factories.populated import AWAITED, BY_TABLE, CHECKED, FILLED, LEADER
-from tests.pages.page_reading import open_page, read_page, send
+from tests.factories.populated import (
+    LEADER,
+    ROUND_WITH_TABLE,
+    UNIT_WITH_CHECKED_SHEET,
+    UNIT_WITH_FILLED_SHEET,
+    UNIT_WITHOUT_SHEET,
+)
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
-FORM_URL = f"/rounds/{BY_TABLE}/scores?missing=1"
+FORM_URL = f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1"
 
 
 @pytest.fixture(autouse=True)
 def without_draft(populated):
     """Delete the draft that an earlier test has left by sending the form."""
-    populated.database.form_drafts.delete_draft(LEADER, f"/rounds/{BY_TABLE}/scores", "adopt_scores")
+    populated.database.form_drafts.delete_draft(LEADER, f"/rounds/{ROUND_WITH_TABLE}/scores", "adopt_scores")
 
 
 @pytest.mark.parametrize(
     ("typed", "wrong"),
     [
-        ({f"points:{FILLED}:I.2": "19"}, [f"reason:{FILLED}"]),
-        ({f"points:{FILLED}:I.2": "mười"}, [f"points:{FILLED}:I.2"]),
-        ({f"points:{FILLED}:I.2": "21", f"reason:{FILLED}": "Thưởng"}, [f"points:{FILLED}:I.2"]),
-        ({f"points:{FILLED}:I.2": "19,25", f"reason:{FILLED}": "Trừ"}, [f"points:{FILLED}:I.2"]),
-        ({f"points:{AWAITED}:I.1": "50"}, [f"points:{AWAITED}:I.2", f"points:{AWAITED}:II.1", f"reason:{AWAITED}"]),
-        ({f"reason:{AWAITED}": "Hội nghị chấm"}, [f"reason:{AWAITED}"]),
+        ({f"points:{UNIT_WITH_FILLED_SHEET}:I.2": "19"}, [f"reason:{UNIT_WITH_FILLED_SHEET}"]),
+        ({f"points:{UNIT_WITH_FILLED_SHEET}:I.2": "mười"}, [f"points:{UNIT_WITH_FILLED_SHEET}:I.2"]),
+        (
+            {f"points:{UNIT_WITH_FILLED_SHEET}:I.2": "21", f"reason:{UNIT_WITH_FILLED_SHEET}": "Thưởng"},
+            [f"points:{UNIT_WITH_FILLED_SHEET}:I.2"],
+        ),
+        (
+            {f"points:{UNIT_WITH_FILLED_SHEET}:I.2": "19,25", f"reason:{UNIT_WITH_FILLED_SHEET}": "Trừ"},
+            [f"points:{UNIT_WITH_FILLED_SHEET}:I.2"],
+        ),
+        (
+            {f"points:{UNIT_WITHOUT_SHEET}:I.1": "50"},
+            [f"points:{UNIT_WITHOUT_SHEET}:I.2", f"points:{UNIT_WITHOUT_SHEET}:II.1", f"reason:{UNIT_WITHOUT_SHEET}"],
+        ),
+        ({f"reason:{UNIT_WITHOUT_SHEET}": "Hội nghị chấm"}, [f"reason:{UNIT_WITHOUT_SHEET}"]),
     ],
 )
-async def test_a_refused_grid_keeps_what_was_typed_and_has_each_error_at_its_field(clerk, recorded, typed, wrong):
-    answer = await send(clerk, (await open_as(clerk, LEADER, FORM_URL)).form("adopt_scores"), typed)
+async def test_a_refused_grid_keeps_what_was_typed_and_has_each_error_at_its_field(
+    recording_visitor, recorded, typed, wrong
+):
+    answer = await submit_form(
+        recording_visitor, (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores"), typed
+    )
     page = read_page(answer.text)
     assert (answer.status_code, bool(recorded.last)) == (422, False)
     assert typed.items() <= page.form("adopt_scores").given.items()
     assert {one for one in page.ids if one.endswith("-wrong")} == {f"adopt_scores-{one}-wrong" for one in wrong}
 
 
-async def test_typing_the_standing_points_needs_no_reason(clerk, recorded):
-    form = (await open_as(clerk, LEADER, FORM_URL)).form("adopt_scores")
-    assert (await send(clerk, form, {f"points:{CHECKED}:I.1": "57,50"})).status_code == 303
-    assert recorded.last[1].finals == (FinalSheet(CHECKED, (SheetLine("I.1", Decimal("57.5")),)), FinalSheet(FILLED))
+async def test_typing_the_standing_points_needs_no_reason(recording_visitor, recorded):
+    form = (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores")
+    assert (
+        await submit_form(recording_visitor, form, {f"points:{UNIT_WITH_CHECKED_SHEET}:I.1": "57,50"})
+    ).status_code == 303
+    assert recorded.last[1].finals == (
+        FinalSheet(UNIT_WITH_CHECKED_SHEET, (SheetLine("I.1", Decimal("57.5")),)),
+        FinalSheet(UNIT_WITH_FILLED_SHEET),
+    )
 
 
-async def test_the_totals_and_ranks_follow_what_is_typed(clerk):
-    form = (await open_as(clerk, LEADER, FORM_URL)).form("adopt_scores")
-    typed = form.given | {f"points:{FILLED}:I.1": "59", f"points:{AWAITED}:I.1": "61"}
-    found = (await clerk.post(f"/rounds/{BY_TABLE}/scores/sum", data=typed)).json()
-    assert [found[name] for name in (f"total:{FILLED}", f"rank:{FILLED}", f"rank:{CHECKED}")] == ["100", "1", "2"]
-    assert found["faults"] == {f"points:{AWAITED}:I.1": "Hãy nhập từ 0 đến 60."}
+async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
+    form = (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores")
+    typed = form.given | {f"points:{UNIT_WITH_FILLED_SHEET}:I.1": "59", f"points:{UNIT_WITHOUT_SHEET}:I.1": "61"}
+    found = (await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=typed)).json()
+    assert [
+        found[name]
+        for name in (
+            f"total:{UNIT_WITH_FILLED_SHEET}",
+            f"rank:{UNIT_WITH_FILLED_SHEET}",
+            f"rank:{UNIT_WITH_CHECKED_SHEET}",
+        )
+    ] == ["100", "1", "2"]
+    assert found["faults"] == {f"points:{UNIT_WITHOUT_SHEET}:I.1": "Hãy nhập từ 0 đến 60."}
 
 
 @pytest.mark.parametrize("points", ["188", "-1"])
-async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(clerk, points):
-    form, cell = (await open_as(clerk, LEADER, FORM_URL)).form("adopt_scores"), f"points:{FILLED}:I.2"
-    found = (await clerk.post(f"/rounds/{BY_TABLE}/scores/sum", data=form.given | {cell: points})).json()
-    assert [found[name] for name in (f"total:{FILLED}", f"rank:{FILLED}", f"rank:{CHECKED}")] == ["–", "–", "1"]
+async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(recording_visitor, points):
+    form, cell = (
+        (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores"),
+        f"points:{UNIT_WITH_FILLED_SHEET}:I.2",
+    )
+    found = (
+        await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=form.given | {cell: points})
+    ).json()
+    assert [
+        found[name]
+        for name in (
+            f"total:{UNIT_WITH_FILLED_SHEET}",
+            f"rank:{UNIT_WITH_FILLED_SHEET}",
+            f"rank:{UNIT_WITH_CHECKED_SHEET}",
+        )
+    ] == ["–", "–", "1"]
     assert [*found["faults"]] == [cell]
 
 
 def test_a_unit_is_told_its_one_reason_once():
     lines = tuple(SheetLine(code, Decimal(1), "Báo cáo chậm") for code in "AB")
-    assert FinalSheet(FILLED, lines, "Báo cáo chậm").explained == "Báo cáo chậm"
+    assert FinalSheet(UNIT_WITH_FILLED_SHEET, lines, "Báo cáo chậm").explained == "Báo cáo chậm"
 
 
 async def test_a_round_without_a_table_ticks_no_table_and_counts_no_differences(visitor):

@@ -6,7 +6,7 @@ from api.services.queries.ways_back import find_undo_act
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.blanks import MERIT
 from tests.pages.signing_in import open_as
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -28,10 +28,10 @@ async def test_an_opening_that_left_a_nomination_out_is_final(registrar, tmp_pat
     queries = registrar.database.case_queries
     round_ = registrar.scored(queries.get_round("2024.vhxh"), "pho-khoi")
     flag = queries.get_nomination("2024.vhxh.ban-dan-toc.provincial_emulation_flag")
-    merit = registrar.proposed(round_, "so-y-te", MERIT)
+    merit = registrar.record_proposal(round_, "so-y-te", MERIT)
     registrar.ballot_opened(round_, "pho-khoi", [merit] if leaves_one_out else [merit, flag])
 
-    async with visit(await build_app(registrar.database, tmp_path / "store")) as leader:
+    async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as leader:
         page = await open_as(leader, "pho-khoi", "/rounds/2024.vhxh")
     tag = queries.list_chain_entries(round_.chain)[-1].entry.tag
     assert ("take_back_round_act" in page.acts) is not leaves_one_out

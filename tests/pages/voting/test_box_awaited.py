@@ -14,13 +14,15 @@ pytestmark = pytest.mark.slow
 
 def of_a_bloc(registrar):
     round_ = replace(registrar.database.case_queries.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
-    return registrar.done(round_, ExtendBallot(registrar.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
+    return registrar.record_request(
+        round_, ExtendBallot(registrar.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")
+    ), "so-tai-chinh"
 
 
 def of_the_council(registrar):
     sitting = registrar.database.case_queries.get_sitting("s-4")
     item = OpenItem(registrar.actor("thu-ky"), sitting.agenda[0].nomination_id)
-    return registrar.done(sitting, item), "pho-chu-tich"
+    return registrar.record_request(sitting, item), "pho-chu-tich"
 
 
 @pytest.mark.parametrize("opened", [of_a_bloc, of_the_council])
@@ -32,6 +34,6 @@ async def test_a_ballot_without_its_box_is_awaited_and_not_unknown(visitor, popu
         ("so-y-te", owner.ballot_id, (404, "unknown")),
     ):
         caller = await sign_in_client(visitor, login)
-        assert read_problem(await caller.ask(f"/ballots/{ballot_id}")) == answer
+        assert read_problem(await caller.get(f"/ballots/{ballot_id}")) == answer
         paper = {"choices": {}, "rest": "yes"}
         assert read_problem(await caller.act(f"/ballots/{ballot_id}/papers", paper)) == answer

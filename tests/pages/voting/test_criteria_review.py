@@ -35,10 +35,10 @@ def adopted(populated):
         CrossCheckSheet(leader, second, first, 1, lines((55, 24, 10), "Nộp chậm")),
         DisputeCheck(there.actor(second), second, "Đã được gia hạn", "B"),
     ):
-        round_ = there.done(round_, act)
+        round_ = there.record_request(round_, act)
     with pytest.raises(NothingToDispute):
-        there.done(round_, DisputeCheck(there.actor(second), second, "Không khác", "A"))
-    there.done(round_, AdoptSheets(leader, 1, tuple(map(FinalSheet, POINTS))))
+        there.record_request(round_, DisputeCheck(there.actor(second), second, "Không khác", "A"))
+    there.record_request(round_, AdoptSheets(leader, 1, tuple(map(FinalSheet, POINTS))))
 
 
 async def test_each_criterion_is_weighed_by_what_it_did(visitor):
@@ -48,7 +48,7 @@ async def test_each_criterion_is_weighed_by_what_it_did(visitor):
     assert [(one["place"], one["without"]) for one in parting["moves"]] == [(1, 3), (3, 1)]
     texts = [one["text"] for one in argued["checked_otherwise"] + argued["argued"]]
     assert texts == ["Nộp chậm", "Đã được gia hạn"]
-    assert read_problem(await (await sign_in_client(visitor, "so-y-te")).ask(HERE)) == (404, "unknown")
+    assert read_problem(await (await sign_in_client(visitor, "so-y-te")).get(HERE)) == (404, "unknown")
 
 
 @pytest.mark.completes("/rounds/{round_id}/criteria", status=200)

@@ -6,7 +6,7 @@ from api.services.queries.ways_back import find_undo_act
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
 from tests.domain.cases import build_document
-from tests.pages.page_reading import send
+from tests.pages.page_reading import submit_form
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -19,22 +19,22 @@ def test_no_undo_is_offered_for_an_opinion_once_the_sitting_is_counted(populated
     assert find_undo_act(queries, ended.chain, "council:opinion:recorded") == ""
 
 
-async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, recorded):
+async def test_an_entered_opinion_can_be_removed_or_replaced(recording_visitor, populated, recorded):
     secretary, member = populated.actor("thu-ky"), "uy-vien-14"
-    page = await open_as(clerk, "thu-ky", "/sittings/s-1")
+    page = await open_as(recording_visitor, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
     assert "đã rút" not in page.text
-    page = await open_as(clerk, "thu-ky", f"/sittings/s-1/opinion?member={member}")
+    page = await open_as(recording_visitor, "thu-ky", f"/sittings/s-1/opinion?member={member}")
     assert "Có thể xóa ý kiến này" in page.words
     assert "không thể sửa" not in page.words
     assert "Xem lại phiếu" not in page.words
     entry = RecordOpinion(secretary, member, {}, build_document("written_opinion"), rest=Choice.YES)
-    populated.done(populated.database.case_queries.get_sitting("s-1"), entry)
+    populated.record_request(populated.database.case_queries.get_sitting("s-1"), entry)
 
-    page = await open_as(clerk, "thu-ky", "/sittings/s-1")
-    await send(clerk, page.form("remove_opinion"), {"member_id": member, "reason": "Ghi nhầm"})
+    page = await open_as(recording_visitor, "thu-ky", "/sittings/s-1")
+    await submit_form(recording_visitor, page.form("remove_opinion"), {"member_id": member, "reason": "Ghi nhầm"})
     assert recorded.last == ("s-1", RemoveOpinion(secretary, member, "Ghi nhầm"))
 
-    page = await open_as(clerk, member, "/sittings/s-1/opinion")
+    page = await open_as(recording_visitor, member, "/sittings/s-1/opinion")
     assert "sẽ thay thế ý kiến đó" in page.text
     assert "give_opinion" in page.acts

@@ -3,8 +3,8 @@
 import pytest
 from playwright.async_api import expect
 
-from tests.fixtures.browser import served, window
-from tests.pages.signing_in import enter
+from tests.fixtures.browser import open_window, serve_app
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.open_ballot import start_open_ballot
 
@@ -12,16 +12,19 @@ pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 
 @pytest.fixture
-async def hall(sqlite_database, tmp_path):
+async def ballot_app(sqlite_database, tmp_path):
     return await start_open_ballot(sqlite_database, tmp_path)
 
 
 @pytest.fixture
-async def tab(hall, browser):
+async def tab(ballot_app, browser):
     """A phone's tab in which the voter has said no to the first of three candidates."""
-    async with served(hall.app) as site, window(browser, site, width=390, height=844, script=True) as page:
-        await enter(page, "so-y-te")
-        await page.goto(hall.ballot_path)
+    async with (
+        serve_app(ballot_app.app) as site,
+        open_window(browser, site, width=390, height=844, script=True) as page,
+    ):
+        await sign_in_browser(page, "so-y-te")
+        await page.goto(ballot_app.ballot_path)
         await page.locator('[value="no"]').first.check()
         yield page
 
@@ -31,54 +34,54 @@ async def read_marks(page):
     return [await one.get_attribute("value") for one in await page.locator(".pick :checked").all()]
 
 
-async def test_a_paper_with_a_blank_line_cannot_be_sent_until_the_voter_marks_it(hall, tab):
+async def test_a_paper_with_a_blank_line_cannot_be_sent_until_the_voter_marks_it(ballot_app, tab):
     await tab.get_by_role("link", name="Xem lại phiếu").click()
     await expect(tab.get_by_text("Hãy trả lời các mục này")).to_be_visible()
     await expect(tab.locator("button.sent")).to_be_hidden()
 
     await tab.get_by_role("link", name="Sửa phiếu").click()
     await tab.locator("button.rest").dblclick(delay=120)
-    assert (await read_marks(tab), hall.casts()) == (["no", "yes", "yes"], [])
+    assert (await read_marks(tab), ballot_app.casts()) == (["no", "yes", "yes"], [])
 
 
-async def test_marks_survive_a_dossier_and_a_reload_but_stay_in_their_tab(hall, tab):
+async def test_marks_survive_a_dossier_and_a_reload_but_stay_in_their_tab(ballot_app, tab):
     await tab.locator(".item a").last.click()
     await tab.wait_for_url("**/nominations/*")
-    await tab.goto(hall.ballot_path)
+    await tab.goto(ballot_app.ballot_path)
     assert await read_marks(tab) == ["no"]
     await tab.reload()
     assert await read_marks(tab) == ["no"]
 
     other = await tab.context.new_page()
-    await other.goto(hall.ballot_path)
+    await other.goto(ballot_app.ballot_path)
     assert await read_marks(other) == []
 
 
-async def test_marks_pass_to_no_other_account(hall, tab):
+async def test_marks_pass_to_no_other_account(ballot_app, tab):
     await tab.locator("button.rest").click()
     await tab.get_by_role("link", name="Xem lại phiếu").click()
     await tab.context.clear_cookies()
-    await enter(await tab.context.new_page(), "so-van-hoa")
+    await sign_in_browser(await tab.context.new_page(), "so-van-hoa")
     await tab.locator("button.sent").click()
     await tab.get_by_role("alert").wait_for()
-    assert (await read_marks(tab), hall.casts()) == ([], [])
+    assert (await read_marks(tab), ballot_app.casts()) == ([], [])
 
 
-async def test_marks_survive_a_paper_that_did_not_reach_the_server(hall, tab):
+async def test_marks_survive_a_paper_that_did_not_reach_the_server(ballot_app, tab):
     await tab.locator("button.rest").click()
     await tab.get_by_role("link", name="Xem lại phiếu").click()
     await tab.route("**/papers", lambda route: route.abort())
     async with tab.expect_event("load"):  # the browser's error page
         await tab.locator("button.sent").click()
-    await tab.goto(hall.ballot_path)
+    await tab.goto(ballot_app.ballot_path)
     assert await read_marks(tab) == ["no", "yes", "yes"]
 
 
-async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(hall, tab):
+async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(ballot_app, tab):
     await tab.locator("button.rest").click()
     await tab.get_by_role("link", name="Xem lại phiếu").click()
     await tab.locator("button.sent").click()
     await tab.get_by_role("status").wait_for()
     await tab.wait_for_load_state()
     assert await tab.evaluate("sessionStorage.length") == 0
-    assert hall.check_agreement() == 1
+    assert ballot_app.check_agreement() == 1

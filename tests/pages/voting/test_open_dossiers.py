@@ -17,7 +17,7 @@ from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import MINUTES, Registrar
 from tests.fixtures.province import load_rule_packs
-from tests.pages.page_reading import open_review, read_page, send
+from tests.pages.page_reading import open_review, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
@@ -50,8 +50,8 @@ def returning(registrar):
 @pytest.fixture
 def cases(registrar, round_, returning):
     """A nomination that is ready, and one that the bloc has returned."""
-    ready, second = (registrar.proposed(round_, unit, MERIT) for unit in ("so-y-te", "so-van-hoa"))
-    return ready, registrar.done(second, returning)
+    ready, second = (registrar.record_proposal(round_, unit, MERIT) for unit in ("so-y-te", "so-van-hoa"))
+    return ready, registrar.record_request(second, returning)
 
 
 def tell(notice):
@@ -69,14 +69,16 @@ async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
         assert "Khối có thể bỏ phiếu trước hạn bổ sung" in (await open_as(visitor, "so-van-hoa", url)).words
 
 
-async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(registrar, round_, cases, clerk, recorded):
+async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(
+    registrar, round_, cases, recording_visitor, recorded
+):
     voting = registrar.ballot_opened(round_, LEADER, cases[:1])
     registrar.voted(voting, [line.unit_id for line in round_.scores])
     registrar.counted(voting)
-    await sign_in(clerk, LEADER)
-    assert 'name="review" value="first"' in (await clerk.get(f"/rounds/{round_.id}")).text
-    form = (await open_as(clerk, LEADER, f"/rounds/{round_.id}")).form("report_round")
-    review = (await open_review(clerk, form, {})).words
+    await sign_in(recording_visitor, LEADER)
+    assert 'name="review" value="first"' in (await recording_visitor.get(f"/rounds/{round_.id}")).text
+    form = (await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")).form("report_round")
+    review = (await open_review(recording_visitor, form, {})).words
     assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
     assert f"Khối suy tôn {cases[0].unit_name}" in review
     assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
@@ -88,27 +90,31 @@ def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
     assert list_returned_dossiers_missing_vote(round_, cases, registrar.rulebook, due_at + timedelta(seconds=1)) == ()
 
 
-async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(round_, cases, clerk, recorded):
-    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}")
+async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(
+    round_, cases, recording_visitor, recorded
+):
+    page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
     assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
-    refused = await send(clerk, page.form("open_ballot"), {})
+    refused = await submit_form(recording_visitor, page.form("open_ballot"), {})
     assert (refused.status_code, recorded.last) == (422, ())
 
-    await send(clerk, read_page(refused.text).form("open_ballot"), {"reason": "Hội nghị đã định ngày"})
+    await submit_form(
+        recording_visitor, read_page(refused.text).form("open_ballot"), {"reason": "Hội nghị đã định ngày"}
+    )
     assert recorded.last[1].reason == "Hội nghị đã định ngày"
 
 
-async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(registrar, round_, clerk, recorded):
-    registrar.proposed(round_, "so-y-te", MERIT)
-    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}")
-    await send(clerk, page.form("open_ballot"), {})
+async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(registrar, round_, recording_visitor, recorded):
+    registrar.record_proposal(round_, "so-y-te", MERIT)
+    page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
+    await submit_form(recording_visitor, page.form("open_ballot"), {})
     assert recorded.last[1].closes_at > datetime.now(UTC)
 
 
 @pytest.mark.parametrize("reason", ["Hội nghị đã định ngày", ""])
 async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, cases, visitor, reason):
     opening = OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases, reason=reason)
-    opened = registrar.done(round_, opening)
+    opened = registrar.record_request(round_, opening)
 
     page = await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")
     assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words
@@ -131,12 +137,14 @@ async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtake
         assert (due in words.lower(), "Không có trên phiếu của khối" in words) == (False, True)
 
 
-async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(registrar, round_, cases, clerk, recorded):
-    page = await open_as(clerk, LEADER, f"/rounds/{round_.id}/paper-count")
+async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
+    registrar, round_, cases, recording_visitor, recorded
+):
+    page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}/paper-count")
     assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
     count = {"held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
-    assert (await send(clerk, page.form("enter_paper_count"), count)).status_code == 422
-    await send(clerk, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
+    assert (await submit_form(recording_visitor, page.form("enter_paper_count"), count)).status_code == 422
+    await submit_form(recording_visitor, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
 
     entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)
     step = entry.validate_and_apply(round_, registrar.act(entry.actor, entry.reason_given), registrar.rulebook)
@@ -145,7 +153,7 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(registrar,
 
 
 async def test_a_vote_on_every_dossier_is_no_exception(registrar, round_, cases, visitor):
-    registrar.done(
+    registrar.record_request(
         round_, OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases[:1])
     )
     assert "không được đưa lên phiếu" not in (await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")).words

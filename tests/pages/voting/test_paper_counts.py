@@ -28,7 +28,7 @@ from suyton.domain.sitting.paper_vote import build_paper_ballot
 from suyton.domain.sitting.sitting import record_sitting_tally
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import FILE
-from tests.pages.page_reading import open_page, send
+from tests.pages.page_reading import open_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.pages.voting.results import pass_on_results
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -40,44 +40,44 @@ SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application
 
 
 @pytest.mark.slow
-async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(clerk, populated, recorded):
+async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(recording_visitor, populated, recorded):
     case = populated.appraise(populated.database.case_queries.get_nomination(IN_APPRAISAL))
     (sitting, _), url = populated.convene("s-paper", [case]), "/sittings/s-paper"
-    form = (await open_as(clerk, "thu-ky", f"{url}/paper-count")).form("enter_paper_count")
+    form = (await open_as(recording_visitor, "thu-ky", f"{url}/paper-count")).form("enter_paper_count")
     typed = {f"yes:{item.nomination_id}": str(sitting.members) for item in sitting.agenda}
     typed |= {"held_at": "2023-12-15T09:00", "ballot_papers": str(sitting.members)}
     typed |= {"present": [seat.account_id for seat in sitting.voting]}
-    assert (await send(clerk, form, typed, SCAN)).status_code == 303
-    sitting = populated.done(sitting, replace(recorded.last[1], asked=""))
-    assert "confirm_paper_count" not in (await open_page(clerk, f"{url}/paper-count")).acts
-    await open_as(clerk, "so-noi-vu", url)
-    assert f"{url}/paper-count" in (await clerk.get("/tasks")).text
+    assert (await submit_form(recording_visitor, form, typed, SCAN)).status_code == 303
+    sitting = populated.record_request(sitting, replace(recorded.last[1], asked=""))
+    assert "confirm_paper_count" not in (await open_page(recording_visitor, f"{url}/paper-count")).acts
+    await open_as(recording_visitor, "so-noi-vu", url)
+    assert f"{url}/paper-count" in (await recording_visitor.get("/tasks")).text
 
-    form = (await open_page(clerk, f"{url}/paper-count")).form("confirm_paper_count")
-    assert (await send(clerk, form, {})).status_code == 303
-    sitting = populated.done(sitting, recorded.last[1])
+    form = (await open_page(recording_visitor, f"{url}/paper-count")).form("confirm_paper_count")
+    assert (await submit_form(recording_visitor, form, {})).status_code == 303
+    sitting = populated.record_request(sitting, recorded.last[1])
     (count,) = sitting.paper_counts
     tally = tally_paper_count(build_paper_ballot(sitting, count, populated.rulebook), count)
     sitting = populated.record_and_reload(record_sitting_tally(sitting, tally, populated.act(SYSTEM_ACTOR)))
     votes = f"/nominations/{sitting.agenda[0].nomination_id}/votes"
     for page in (url, f"{url}/minutes", f"{url}/wall", f"{url}/history", votes):
-        assert MARK in (await open_page(clerk, page)).text, page
+        assert MARK in (await open_page(recording_visitor, page)).text, page
     assert list_sitting_paper_kinds(sitting) == ("submission_to_chairman",)
-    assert (await clerk.get(f"{url}/papers/submission_to_chairman")).status_code == 200
+    assert (await recording_visitor.get(f"{url}/papers/submission_to_chairman")).status_code == 200
 
 
 @pytest.mark.slow
 async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visitor, populated):
     leader, url = populated.actor("pho-khoi"), "/rounds/2024.vhxh"
     round_ = populated.scored(populated.database.case_queries.get_round("2024.vhxh"), "pho-khoi")
-    case, units = populated.proposed(round_, "so-van-hoa", MERIT), len(round_.scores)
+    case, units = populated.record_proposal(round_, "so-van-hoa", MERIT), len(round_.scores)
     assert "enter_paper_count" in (await open_as(visitor, "pho-khoi", f"{url}/paper-count")).acts
     votes = (PaperVotes(case.id, units),)
-    round_ = populated.done(round_, EnterPaperCount(leader, round_.stage_since, units, votes, FILE, (case,)))
+    round_ = populated.record_request(round_, EnterPaperCount(leader, round_.stage_since, units, votes, FILE, (case,)))
     assert "open_ballot" not in (await open_page(visitor, url)).acts
     assert "confirm_paper_count" in (await open_as(visitor, "so-noi-vu", f"{url}/paper-count")).acts
     confirmation = ConfirmPaperCount(populated.actor("so-noi-vu"), round_.paper_counts[0].ballot_id, (case,))
-    round_ = populated.done(round_, confirmation)
+    round_ = populated.record_request(round_, confirmation)
     tally = tally_bloc_paper_count(round_, round_.paper_counts[0], (case,), populated.rulebook)
     round_ = populated.record_and_reload(record_ballot_tally(round_, tally, populated.act(SYSTEM_ACTOR)))
     for page in (url, f"{url}/ballots", f"{url}/papers", f"/nominations/{case.id}/votes"):
@@ -94,8 +94,8 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
         assert '"annulled"' in (await visitor.get(f"/api/v1{path}")).text, path
 
 
-async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(clerk):
-    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te/paper-count")
+async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(recording_visitor):
+    page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te/paper-count")
     assert "enter_paper_count" not in page.acts
     assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text
 
@@ -116,8 +116,8 @@ def build_council_entry(registrar, sitting, held_at):
 
 def recommend_on_paper(registrar, sitting_id, cases):
     sitting, _ = registrar.convene(sitting_id, cases)
-    sitting = registrar.done(sitting, build_council_entry(registrar, sitting, sitting.stage_since))
-    sitting = registrar.done(
+    sitting = registrar.record_request(sitting, build_council_entry(registrar, sitting, sitting.stage_since))
+    sitting = registrar.record_request(
         sitting, of_sitting.ConfirmPaperCount(registrar.actor("so-noi-vu"), sitting.paper_counts[0].ballot_id)
     )
     (count,) = sitting.paper_counts
@@ -127,7 +127,7 @@ def recommend_on_paper(registrar, sitting_id, cases):
 
 def annul(registrar, nomination_id):
     case = registrar.database.case_queries.get_nomination(nomination_id)
-    return registrar.done(case, AnnulPaperVote(registrar.actor("so-noi-vu"), "Nhập nhầm"))
+    return registrar.record_request(case, AnnulPaperVote(registrar.actor("so-noi-vu"), "Nhập nhầm"))
 
 
 def list_results(registrar, sitting_id):
@@ -142,7 +142,7 @@ async def test_an_annulled_result_is_marked_on_its_sitting_and_left_out_of_the_s
     before = populated.database.case_queries.get_nomination(wrong.id)
     annulled = annul(populated, wrong.id)
     assert list_results(populated, "s-first") == ["carried", "annulled"]
-    populated.done(annulled, TakeBack(populated.actor("so-noi-vu"), before=before))
+    populated.record_request(annulled, TakeBack(populated.actor("so-noi-vu"), before=before))
     assert list_results(populated, "s-first") == ["carried", "carried"]
 
     recommend_on_paper(populated, "s-again", [annul(populated, wrong.id)])
@@ -163,7 +163,7 @@ async def test_a_councils_vote_is_not_older_than_the_achievements_that_it_judged
 
     async def enter(*day):
         act = SentAct(sitting.id, build_council_entry(populated, sitting, datetime(*day, tzinfo=HANOI)), "key")
-        return populated.done(sitting, await app.state.container.acts.enricher.enrich_request(act))
+        return populated.record_request(sitting, await app.state.container.acts.enricher.enrich_request(act))
 
     with pytest.raises(DayTooEarly) as refusal:
         await enter(2022, 12, 31)
@@ -180,8 +180,8 @@ async def test_nobody_arrives_ticked_and_a_vote_before_the_convened_day_is_point
     assert not form.untouched.get("present")
     held_at = sitting.stage_since
     meets_at = held_at + timedelta(days=days_early, minutes=10)
-    sitting = populated.done(sitting, of_sitting.Postpone(populated.actor("thu-ky"), meets_at, "Đổi lịch"))
-    populated.done(sitting, build_council_entry(populated, sitting, held_at))
+    sitting = populated.record_request(sitting, of_sitting.Postpone(populated.actor("thu-ky"), meets_at, "Đổi lịch"))
+    populated.record_request(sitting, build_council_entry(populated, sitting, held_at))
     for login, path in (("thu-ky", ""), ("so-noi-vu", "/paper-count")):
         page = await open_as(visitor, login, f"/sittings/{name}{path}")
         assert ("sớm hơn ngày họp" in page.words) is bool(days_early)

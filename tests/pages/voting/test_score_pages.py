@@ -9,18 +9,18 @@ from openpyxl import load_workbook
 from api.web.files import XLSX_MEDIA_TYPE
 from suyton.domain.round.score_table import SheetLine
 from tests.adapters.persistence import samples
-from tests.factories.populated import AWAITED, CHECKED, FILLED, LEADER
-from tests.factories.populated import BY_TABLE as ROUND
+from tests.factories.populated import LEADER, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
+from tests.factories.populated import ROUND_WITH_TABLE as ROUND
 from tests.factories.sheets import TABLE, lines, own
 from tests.pages.files import saved
-from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
 
 @pytest.mark.slow
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor):
-    await sign_in(visitor, CHECKED)
-    answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")
+    await sign_in(visitor, UNIT_WITH_CHECKED_SHEET)
+    answer = await visitor.get(f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}")
     text = read_page(answer.text).text
     for expected in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
         assert expected in text, expected
@@ -30,12 +30,12 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
 
 
 async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
-    proposed = samples.proposed(CHECKED)
+    proposed = samples.build_proposal_step(UNIT_WITH_CHECKED_SHEET)
     case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
     rules = populated.database.case_queries.get_round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.cases.record_nomination(replace(proposed, state=case))
-    text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text
+    text = (await open_as(visitor, UNIT_WITH_CHECKED_SHEET, f"/nominations/{case.id}/scores")).text
     assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 
 
@@ -70,11 +70,11 @@ async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
 @pytest.mark.parametrize(
     ("login", "unit", "forms"),
     [
-        (CHECKED, CHECKED, {"read_sheet", "submit_self_sheet"}),
-        (CHECKED, FILLED, {"cross_check_sheet"}),
-        (CHECKED, AWAITED, set()),
-        ("so-noi-vu", CHECKED, set()),
-        ("kiem-toan", CHECKED, set()),
+        (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_CHECKED_SHEET, {"read_sheet", "submit_self_sheet"}),
+        (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, {"cross_check_sheet"}),
+        (UNIT_WITH_CHECKED_SHEET, UNIT_WITHOUT_SHEET, set()),
+        ("so-noi-vu", UNIT_WITH_CHECKED_SHEET, set()),
+        ("kiem-toan", UNIT_WITH_CHECKED_SHEET, set()),
     ],
 )
 async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, unit, forms):
@@ -82,23 +82,23 @@ async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, 
     assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
 
 
-async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(clerk, recorded):
-    here = f"/rounds/{ROUND}/sheets/{CHECKED}"
-    await sign_in(clerk, CHECKED)
-    taken = await clerk.get(f"{here}/file")
+async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(recording_visitor, recorded):
+    here = f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}"
+    await sign_in(recording_visitor, UNIT_WITH_CHECKED_SHEET)
+    taken = await recording_visitor.get(f"{here}/file")
     assert taken.headers["content-type"] == XLSX_MEDIA_TYPE
     workbook = load_workbook(BytesIO(taken.content))
     workbook.worksheets[0]["E5"] = 19.5
-    form = (await open_page(clerk, here)).form("read_sheet")
+    form = (await open_page(recording_visitor, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
     files = {"file": ("phieu.xlsx", saved(workbook))}
-    answer = await clerk.post(form.action, data=data, files=files)
+    answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 200
     filled = read_page(answer.text).form("submit_self_sheet")
     assert (filled.value("points:I.1"), filled.value("points:I.2")) == ("58", "19,5")
     assert "minh-chung.pdf" in filled.value("kept")
     assert not recorded.last
-    assert (await send(clerk, filled, {})).status_code == 303
+    assert (await submit_form(recording_visitor, filled, {})).status_code == 303
     request = recorded.last[1]
     assert request.table_version == 1
     expected = lines(own(0) | {"I.2": "19.5", "P.1": "0"})
@@ -112,18 +112,18 @@ def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
     return [by_code[one.code] for one in TABLE.criteria]
 
 
-async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothing(clerk):
-    here = f"/rounds/{ROUND}/sheets/{CHECKED}"
-    form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
+async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothing(recording_visitor):
+    here = f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}"
+    form = (await open_as(recording_visitor, UNIT_WITH_CHECKED_SHEET, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
     files = {"file": ("phieu.xlsx", b"%PDF-1.7")}
-    answer = await clerk.post(form.action, data=data, files=files)
+    answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 422
     assert "Tệp không phải bảng tính đọc được" in answer.text
     assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == own(0)["I.1"], "as saved before"
-    none = await clerk.post(form.action, data=data)
+    none = await recording_visitor.post(form.action, data=data)
     assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
-    forged = await clerk.post(form.action, data=data | {"csrf": "x"}, files=files)
+    forged = await recording_visitor.post(form.action, data=data | {"csrf": "x"}, files=files)
     assert (forged.status_code, "không thuộc phiên đăng nhập" in forged.text) == (422, True)
 
 
@@ -167,6 +167,6 @@ async def test_scores_that_all_agree_are_shown_without_a_word_of_differences(vis
 
 
 async def test_an_empty_sheet_does_not_speak_of_replacing_one(visitor):
-    page = await open_as(visitor, AWAITED, f"/rounds/{ROUND}/sheets/{AWAITED}")
+    page = await open_as(visitor, UNIT_WITHOUT_SHEET, f"/rounds/{ROUND}/sheets/{UNIT_WITHOUT_SHEET}")
     assert "Nhập điểm từng tiêu chí" in page.words
     assert "thay phiếu cũ" not in page.words

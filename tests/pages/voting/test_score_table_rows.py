@@ -16,7 +16,7 @@ from api.pages.rounds.score_tables import (
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.score_table_reading import TypedCriterion, parse_pasted_criteria, read_criteria
 from suyton.domain.round.score_table import Criterion, CriterionKind
-from tests.adapters.spreadsheets.office_lists import table
+from tests.adapters.spreadsheets.office_lists import build_table_file
 from tests.factories.sheets import TABLE
 
 KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])
@@ -71,7 +71,7 @@ def copied(rows):
 @pytest.mark.parametrize("way", ["file", "pasted", "pasted without headings"])
 def test_a_table_is_read_as_its_bloc_wrote_it(way):
     if way == "file":
-        read = read_criteria(BytesIO(table(*OF_A_BLOC)))
+        read = read_criteria(BytesIO(build_table_file(*OF_A_BLOC)))
     else:
         read = parse_pasted_criteria(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
     assert [parse_criterion_row(row, KINDS) for row in read.rows] == [

@@ -13,7 +13,7 @@ from suyton.domain.sitting.state import Guest
 from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import open_review, read_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
@@ -24,11 +24,11 @@ FORM_OF_RELEASE = {"present": [], "seat": [*TICKED["present"], "uy-vien-14"], "a
 
 
 @pytest.mark.parametrize("ticks", [TICKED, FORM_OF_RELEASE])
-async def test_those_ticked_are_present(clerk, recorded, populated, ticks):
-    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
+async def test_those_ticked_are_present(recording_visitor, recorded, populated, ticks):
+    form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
     typed = ticks | {"closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
-    answer = await clerk.post(form.action, data=form.fields | typed)
+    answer = await recording_visitor.post(form.action, data=form.fields | typed)
     assert answer.status_code == 303, answer.text
     expected = RecordPresence(
         populated.actor("thu-ky"),
@@ -42,18 +42,18 @@ async def test_those_ticked_are_present(clerk, recorded, populated, ticks):
     assert recorded.last == ("s-3", expected)
 
 
-async def test_attendance_starts_unticked_and_needs_only_the_ticks(clerk, recorded):
-    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
+async def test_attendance_starts_unticked_and_needs_only_the_ticks(recording_visitor, recorded):
+    form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
     assert not form.untouched.get("present")
-    assert (await clerk.post(form.action, data=form.untouched | TICKED)).status_code == 303
+    assert (await recording_visitor.post(form.action, data=form.untouched | TICKED)).status_code == 303
     _, request = recorded.last
     assert request.closes_at < request.postpone_to
 
 
 @pytest.mark.usefixtures("recorded")
-async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(clerk):
-    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
-    answer = await clerk.post(form.action, data=form.untouched | {"present": []})
+async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(recording_visitor):
+    form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
+    answer = await recording_visitor.post(form.action, data=form.untouched | {"present": []})
     assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
 
 
@@ -67,23 +67,23 @@ async def test_lists_name_a_sitting_by_its_time_and_say_what_it_is_about(visitor
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
-async def test_a_sitting_is_called_by_one_press(clerk, recorded, asked):
-    await sign_in(clerk, "thu-ky")
-    page = (await clerk.get(f"/sittings/new{asked}")).text
+async def test_a_sitting_is_called_by_one_press(recording_visitor, recorded, asked):
+    await sign_in(recording_visitor, "thu-ky")
+    page = (await recording_visitor.get(f"/sittings/new{asked}")).text
     assert f'value="{WAITING}" checked' in page
     form = read_page(page).form("convene")
     chosen = {"body": "council"}  # as the list has it; the reader of pages knows fields alone
-    assert (await clerk.post(form.action, data=form.fields | chosen)).status_code == 303
+    assert (await recording_visitor.post(form.action, data=form.fields | chosen)).status_code == 303
     assert recorded.last[2].nomination_ids == (WAITING,)
 
 
-async def test_what_is_held_is_not_offered(clerk, populated):
-    await sign_in(clerk, "thu-ky")
+async def test_what_is_held_is_not_offered(recording_visitor, populated):
+    await sign_in(recording_visitor, "thu-ky")
     office, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
-    held = populated.done(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
-    assert WAITING not in (await clerk.get("/sittings/new")).text
-    populated.done(held, CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
-    assert WAITING in (await clerk.get("/sittings/new")).text
+    held = populated.record_request(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
+    assert WAITING not in (await recording_visitor.get("/sittings/new")).text
+    populated.record_request(held, CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
+    assert WAITING in (await recording_visitor.get("/sittings/new")).text
 
 
 async def test_the_wall_display_reloads_until_all_is_counted(visitor):
@@ -112,7 +112,7 @@ async def test_a_task_at_a_sitting_says_which_one(populated):
 async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, populated):
     meeting = populated.database.case_queries.get_sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
-    populated.done(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
+    populated.record_request(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
     page = await open_as(visitor, "thu-ky", "/sittings/s-3")
     assert "Muốn họp sớm hơn, hãy đổi lịch" in page.text
     offered = {form.action.rpartition("/")[2] for form in page.forms}
@@ -120,9 +120,9 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
     assert "record_presence" not in offered
 
 
-async def test_the_confirmation_of_a_cancellation_says_which_sitting(clerk):
-    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("cancel")
-    review = await open_review(clerk, form, {"reason": "Hoãn"})
+async def test_the_confirmation_of_a_cancellation_says_which_sitting(recording_visitor):
+    form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("cancel")
+    review = await open_review(recording_visitor, form, {"reason": "Hoãn"})
     assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", review.words)
 
 
@@ -136,7 +136,7 @@ async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, popu
 async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(registrar, tmp_path):
     meeting = registrar.attended(registrar.database.case_queries.get_sitting("s-3"))
     registrar.box_opened(meeting)
-    async with visit(await build_app(registrar.database, tmp_path)) as visitor:
+    async with open_http_client(await build_app(registrar.database, tmp_path)) as visitor:
         before = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
         registrar.cast(meeting.ballot_id, meeting.agenda, meeting.present[:1])
         after = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts

@@ -18,7 +18,7 @@ from suyton.domain.round.procedure import RoundStage
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 from tests.pages.form_requests import SOON, SOON_UTC
-from tests.pages.page_reading import open_page, send
+from tests.pages.page_reading import open_page, submit_form
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -34,20 +34,22 @@ def voided(registrar: Registrar, round_: BlocRound) -> BlocRound:
     return registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
 
-async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, recorded):
+async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(
+    recording_visitor, populated, recorded
+):
     registrar, leader = populated, populated.actor("so-tai-chinh")
     round_ = registrar.database.case_queries.get_round("2024.kinh-te")
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
     one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
-    also = registrar.proposed(round_, "so-cong-thuong", MERIT)
+    also = registrar.record_proposal(round_, "so-cong-thuong", MERIT)
     other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
     tied = replace(tally, lines=(one, other))
     round_ = replace(
         round_, slate=(*round_.slate, decision.build_ballot_candidate(also)), quotas=(bloc_round.Quota(MERIT, 1),)
     )
     round_ = registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tied, registrar.act(SYSTEM_ACTOR)))
-    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
+    page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
     quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
     award = replace(registrar.rulebook.award(MERIT), bloc_ballot=quota)
@@ -55,29 +57,29 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     hold = of_round.HoldSecondBallot(leader, registrar.now)
     held = registrar.record_and_reload(hold.validate_and_apply(round_, registrar.act(leader), rules))
     voided(registrar, held)
-    page = await open_page(clerk, "/rounds/2024.kinh-te")
+    page = await open_page(recording_visitor, "/rounds/2024.kinh-te")
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert "report_round" in page.acts
-    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    answer = await submit_form(recording_visitor, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert recorded.last == ("2024.kinh-te", of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, recorded):
+async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(recording_visitor, populated, recorded):
     registrar, leader = populated, populated.actor("so-giao-duc")
-    assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
+    assert "open_ballot" not in (await open_as(recording_visitor, "so-giao-duc", REPORTED)).acts
     round_ = registrar.database.case_queries.get_round("2023.vhxh")
-    lost = registrar.proposed(round_, "so-khoa-hoc", FLAG)
+    lost = registrar.record_proposal(round_, "so-khoa-hoc", FLAG)
     lost = registrar.process(lost, NominationAct.NOT_ACCLAIM)
-    made = registrar.done(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
+    made = registrar.record_request(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
     office = registrar.actor("so-noi-vu")
-    back = registrar.done(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
-    home = (await clerk.get("/tasks")).text
+    back = registrar.record_request(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
+    home = (await recording_visitor.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu bổ sung" in home
-    page = await open_page(clerk, REPORTED)
+    page = await open_page(recording_visitor, REPORTED)
     assert f"Khối bỏ phiếu bổ sung riêng về {back.title}" in page.text
-    answer = await send(clerk, page.form("open_ballot"), {"closes_at": SOON})
+    answer = await submit_form(recording_visitor, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert recorded.last is not None
     case_id, request = recorded.last
@@ -85,9 +87,9 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(cle
     asked = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
     opened = registrar.record_and_reload(asked.validate_and_apply(round_, registrar.act(leader), registrar.rulebook))
     for suffix in ("", "/ballots", "/papers", "/history"):
-        assert (await clerk.get(f"{REPORTED}{suffix}")).status_code == 200
+        assert (await recording_visitor.get(f"{REPORTED}{suffix}")).status_code == 200
     void = voided(registrar, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
-    page = await open_page(clerk, REPORTED)
+    page = await open_page(recording_visitor, REPORTED)
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert {"open_ballot", "report_round"} <= {*page.acts}

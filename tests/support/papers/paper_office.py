@@ -18,7 +18,7 @@ DOSSIER = ("submission_letter", "achievement_report", "achievement_confirmation"
 _numbers = count(5000)
 
 
-def day(offset=0):
+def format_day_ahead(offset=0):
     return (datetime.now(HANOI).date() + timedelta(days=offset)).isoformat()
 
 
@@ -90,7 +90,7 @@ class PaperOffice:
             await wait_until(lambda path=path: self.standing.read(path), lambda c: c["stage"] == stage)
 
     async def print_draft(self, draft):
-        answer = await self.clerk.ask(f"{draft}/drawn/printed_draft")
+        answer = await self.clerk.get(f"{draft}/drawn/printed_draft")
         assert answer.status_code == 200, answer.text
         return answer.content
 
@@ -105,7 +105,7 @@ class PaperOffice:
         return {"photos": [await self.upload(photo) for photo in photos]}
 
     async def enter(self, draft, **entry):
-        entry = {"number": next(_numbers), "signed_on": day()} | entry
+        entry = {"number": next(_numbers), "signed_on": format_day_ahead()} | entry
         return await send_with_retries(self.clerk, f"{draft}/paper-original", entry)
 
     async def issue(self, draft, **entry):

@@ -21,7 +21,7 @@ START_SECONDS = 90
 STOP_SECONDS = 15
 
 
-def suyton(*arguments: str) -> list[str]:
+def build_suyton_command(*arguments: str) -> list[str]:
     """The command line of a ``suyton`` command."""
     return [sys.executable, "-m", "suyton", *arguments]
 
@@ -52,7 +52,7 @@ class Processes:
     def run(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
         """Run a ``suyton`` command to its end."""
         return subprocess.run(
-            suyton(*arguments),
+            build_suyton_command(*arguments),
             cwd=HOME,
             env={**os.environ, **self.environ},
             capture_output=True,
@@ -124,7 +124,7 @@ def put_back(backup: Path, database: Path) -> None:
     backup.replace(database)
 
 
-def answers(url: str, *, expected: Mapping[str, str] | None = None) -> None:
+def wait_for_answer(url: str, *, expected: Mapping[str, str] | None = None) -> None:
     """Wait until a service answers 200, with these values in its JSON."""
     give_up_at = time.monotonic() + START_SECONDS
     with httpx.Client(timeout=5) as http:

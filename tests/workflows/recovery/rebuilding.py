@@ -8,13 +8,13 @@ from suyton.adapters.persistence.database import Database
 from tests.support.office import Office
 
 
-async def rebuild(office, chain):
+async def rebuild_workflow(office, chain):
     await office.client.get_workflow_handle(chain).terminate("lost")
     await office.repairs.restart_if_lost(chain)
     await office.relay_messages()
 
 
-async def lose(office: Office, *chains: str) -> None:
+async def lose_workflows(office: Office, *chains: str) -> None:
     """End these workflows, or all that this office's cases still have."""
     for chain in chains or office.database.progress.list_open_case_chains():
         await office.client.get_workflow_handle(chain).terminate("lost")

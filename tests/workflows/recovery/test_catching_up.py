@@ -15,10 +15,10 @@ from suyton.domain.nomination.requests import Consult, OpenHold, Withdraw
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 from suyton.domain.procedure import Act
 from tests.fixtures.offices import run_office
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.waiting import wait_until
 from tests.workflows.office_steps import count_notices
-from tests.workflows.recovery.rebuilding import lose, rebuild, restart_late
+from tests.workflows.recovery.rebuilding import lose_workflows, rebuild_workflow, restart_late
 from workflows.messages import ResumeRequest
 from workflows.nomination import NominationWorkflow
 
@@ -40,7 +40,7 @@ async def count_accepted_updates(office, chain):
 async def test_a_withdrawal_or_hold_that_is_sent_twice_while_its_draft_is_lost_gets_one_receipt(office, stage_after):
     name, _, draft = await office.create_nominations_with_draft()
     case = office.get_nomination(name)
-    await lose(office, f"decision:{draft}")
+    await lose_workflows(office, f"decision:{draft}")
     withdrawal, hold = (
         Withdraw(office.officer(case.unit_id), "Rút"),
         OpenHold(office.standing, HoldCause.COMPLAINT, "Có đơn"),
@@ -72,7 +72,7 @@ async def test_a_signal_whose_message_a_lost_task_took_makes_the_run_reload(offi
 async def test_an_automatic_restart_leaves_a_ballot_open_whose_key_is_away(office):
     await office.create_nomination_at("in_ballot")
     office.database.ballot_keys.destroy(office.round.ballot_id)
-    await rebuild(office, office.round_chain)
+    await rebuild_workflow(office, office.round_chain)
     run = office.client.get_workflow_handle(office.round_chain)
     await wait_until(run.describe, lambda one: not one.raw_description.HasField("pending_workflow_task"))
     assert office.round.stage == "balloting"
@@ -87,7 +87,7 @@ async def test_the_released_signal_say_again_still_voids_a_ballot_without_its_ke
 
 async def test_a_reset_keeps_the_stored_times(office):
     await office.open_round()
-    case = office.get_nomination(await office.propose(FIRST))
+    case = office.get_nomination(await office.propose(FIRST_UNIT))
     run = office.client.get_workflow_handle(case.chain)
     await run.query(NominationWorkflow.status)
     events = (await run.fetch_history()).events

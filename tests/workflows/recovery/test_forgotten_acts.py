@@ -21,7 +21,7 @@ from tests.paths.paper import record_signature_without_workflow
 from tests.support.case_driver import DOSSIER, UNITS
 from tests.support.waiting import wait_until
 from tests.workflows.office_steps import withdraw
-from tests.workflows.recovery.rebuilding import rebuild
+from tests.workflows.recovery.rebuilding import rebuild_workflow
 from workflows.messages import UnknownAct
 
 pytestmark = pytest.mark.slow
@@ -98,7 +98,7 @@ async def restart(office, chain):
     await office.relay_messages()
 
 
-@pytest.mark.parametrize("recover", [catch_up, rebuild])
+@pytest.mark.parametrize("recover", [catch_up, rebuild_workflow])
 async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, recover):
     name = await office.create_nomination_at("in_bloc")
     before = office.round
@@ -110,7 +110,7 @@ async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, reco
     assert [one.nomination_id for one in office.round.slate] == [name]
 
 
-@pytest.mark.parametrize("recover", [catch_up, rebuild])
+@pytest.mark.parametrize("recover", [catch_up, rebuild_workflow])
 async def test_a_forgotten_undo_of_an_added_item_releases_it(office, recover):
     first, added = await office.create_nominations_at(2, "awaiting_council")
     before = office.get_sitting(await office.put_on_agenda(first))
@@ -134,7 +134,7 @@ async def test_a_forgotten_cancellation_reaches_the_items_with_its_reason(office
     assert office.database.case_queries.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
 
 
-@pytest.mark.parametrize("recover", [catch_up, rebuild])
+@pytest.mark.parametrize("recover", [catch_up, rebuild_workflow])
 async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office, recover):
     name = await office.create_nomination_at("awaiting_council")
     sitting = office.get_sitting(await office.put_on_agenda(name))

@@ -26,7 +26,7 @@ from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
-from tests.workflows.recovery.rebuilding import get_sqlite_connection, rebuild
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, rebuild_workflow
 from workflows.schedules import register_attributes_and_schedules
 
 pytestmark = pytest.mark.slow
@@ -150,7 +150,7 @@ async def test_the_reconciler_sets_the_mark(office, repairs):
 
 async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_repair(office, repairs, sender):
     first, second = await create_signed_decisions(office, 2)
-    await rebuild(office, f"decision:{first}")  # with the search attributes, as the API starts it
+    await rebuild_workflow(office, f"decision:{first}")  # with the search attributes, as the API starts it
     async with lost_in_failover(office):
         await office.assign_number(first)
         await office.seal_and_issue(first)

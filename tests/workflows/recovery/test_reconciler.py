@@ -21,7 +21,7 @@ from suyton.domain.nomination.requests import Consult, PassAppraisal, Withdraw
 from tests.fixtures.service import build_test_settings
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
-from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose_workflows
 from worker import WORKFLOWS
 from workflows.base.case_workflow import CaseWorkflow
 from workflows.base.search_attributes import STAGE
@@ -68,7 +68,7 @@ async def get_run_id(office, chain):
 async def test_lost_workflows_and_schedules_come_back_and_a_ballot_without_its_key_stays_open(office, reconciler):
     await office.create_nominations_at(2, "in_ballot")
     office.database.ballot_keys.destroy(office.round.ballot_id)
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     await reconciler.run_once()
     assert (await office.repairs.list_out_of_sync_cases(), office.round.stage) == ((), "balloting")
@@ -82,7 +82,7 @@ def test_the_listing_asks_for_every_type_of_case_by_its_name_in_temporal():
 
 async def test_rebuilt_runs_get_their_search_attributes_also_if_an_act_came_first(office, repairs, reconciler):
     first, second = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
-    await lose(office)
+    await lose_workflows(office)
     await repairs.restart_if_lost(first)  # as an act does, while the namespace has no attributes yet
     await wait_until_listed(office, running=1)
     await reconciler.run_once()
@@ -92,7 +92,7 @@ async def test_rebuilt_runs_get_their_search_attributes_also_if_an_act_came_firs
 
 async def test_after_a_start_a_run_without_its_stage_attribute_is_asked(office, repairs, reconciler):
     unmarked, other = (office.get_nomination(one) for one in await office.create_nominations_at(2, "in_appraisal"))
-    await lose(office, other.chain)
+    await lose_workflows(office, other.chain)
     await office.record_without_workflow(unmarked, PassAppraisal(office.standing, "Đủ hồ sơ"))
     await wait_until_listed(office, running=1)
     await reconciler.run_once()  # the other case's new run shows that the namespace has the attribute
@@ -104,7 +104,7 @@ async def test_after_a_start_a_run_without_its_stage_attribute_is_asked(office, 
 async def test_a_missing_run_is_started_in_the_next_pass_and_not_only_at_the_next_listing(office, reconciler):
     case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
     await reconciler.run_once()
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     await reconciler.run_once()
     assert await office.repairs.find_sync_gap(case.chain) is None
@@ -112,7 +112,7 @@ async def test_a_missing_run_is_started_in_the_next_pass_and_not_only_at_the_nex
 
 async def test_readiness_counts_the_cases_that_are_left_to_heal(office, repairs, reconciler, tmp_path, monkeypatch):
     await office.create_nominations_at(2, "in_appraisal")
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     may_answer, find_sync_gap = asyncio.Event(), repairs.find_sync_gap
 
@@ -135,7 +135,7 @@ async def test_a_case_that_cannot_be_started_is_reported_after_a_while_and_holds
     office, repairs, reconciler, tmp_path, monkeypatch
 ):
     broken, sound = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     rebuild_input = repairs._rebuild_workflow_input
 
@@ -159,7 +159,7 @@ async def test_a_case_that_cannot_be_started_is_reported_after_a_while_and_holds
 @pytest.mark.parametrize("by_operator", [False, True])
 async def test_a_run_that_is_behind_reloads_and_keeps_running(office, reconciler, by_operator):
     case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     await reconciler.run_once()  # the new run has the search attribute `Stage`
     await wait_until_listed(office, running=1)
@@ -188,7 +188,7 @@ async def test_an_act_within_a_stage_that_was_lost_during_an_outage_is_found_aft
 
 async def test_the_run_of_a_closed_case_ends_and_shows_its_outcome_in_temporal(office, reconciler):
     case = office.get_nomination(await office.create_nomination_at("in_appraisal"))
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     await reconciler.run_once()  # the new run has the search attribute `Stage`
     await office.record_without_workflow(case, Withdraw(office.officer(case.unit_id), "Rút"))
@@ -201,7 +201,7 @@ async def test_the_run_of_a_closed_case_ends_and_shows_its_outcome_in_temporal(o
 
 async def test_a_run_whose_worker_is_slow_is_not_reported_as_stuck(office, reconciler, tmp_path, monkeypatch):
     await office.create_nomination_at("in_appraisal")
-    await lose(office)
+    await lose_workflows(office)
     await wait_until_listed(office, running=0)
     monkeypatch.setattr("api.services.temporal.repairs._query_workflow_progress", AsyncMock(return_value=None))
     await reconciler.run_once()

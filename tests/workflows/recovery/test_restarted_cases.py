@@ -40,7 +40,7 @@ from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.office_steps import count_notices, withdraw
-from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose, restart_late
+from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose_workflows, restart_late
 
 pytestmark = pytest.mark.slow
 
@@ -60,7 +60,7 @@ async def list_out_of_sync(office: Office) -> list[CaseGap]:
 
 async def lose_and_restart(office: Office) -> None:
     """Lose every running workflow, and repair it."""
-    await lose(office)
+    await lose_workflows(office)
     found = await list_out_of_sync(office)
     assert {one.chain for one in found} == set(office.database.progress.list_open_case_chains())
     assert {one.gap for one in found} == {Gap.GONE}
@@ -109,7 +109,7 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
 
 async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):
     lost, other = names = await office.create_nominations_at(2, "in_ballot")
-    await lose(office, f"nomination:{lost}")
+    await lose_workflows(office, f"nomination:{lost}")
     await office.cast_votes(office.officers, names)
     await office.wait_for_stage(other, "acclaimed")
     await office.send_to_appraisal(other)
@@ -232,7 +232,7 @@ async def reached(port: int) -> Client:
 async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office):
     leaving, staying = names = await office.create_nominations_at(2, "awaiting_decision")
     drafted = await office.put_in_draft(*names)
-    await lose(office, f"decision:{drafted}")
+    await lose_workflows(office, f"decision:{drafted}")
     going = asyncio.create_task(withdraw(office, leaving))
     await asyncio.sleep(0.5)
     assert office.get_stage(leaving) == "in_signing"
@@ -274,7 +274,7 @@ async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_
     async with run_office(dev_server, sqlite_database) as office:
         monkeypatch.setattr(sqlite_database.accounts, "get_actor", lambda _account_id: office.signer)
         nomination = await office.create_nomination_at("awaiting_decision")
-        await lose(office, f"nomination:{nomination}")
+        await lose_workflows(office, f"nomination:{nomination}")
         draft = await office.create_draft([nomination])
         sender = ActSender(office.client, sqlite_database, office.repairs)
         signing = SentAct(draft, Prepare(office.signer).with_input_hash(), "key")

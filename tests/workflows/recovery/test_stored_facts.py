@@ -22,7 +22,7 @@ from tests.fixtures.offices import run_office
 from tests.fixtures.temporal import running_dev_server
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.waiting import wait_until
-from tests.workflows.recovery.rebuilding import rebuild
+from tests.workflows.recovery.rebuilding import rebuild_workflow
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.nomination import NominationWorkflow
 
@@ -89,7 +89,7 @@ async def test_candidates_that_were_taken_off_the_ballot_stay_off_it_after_a_res
     await wait_until(lambda: len(office.round.withdrawn) == len(held))
     for one in held:
         await office.close_hold(one)
-    await rebuild(office, office.round_chain)
+    await rebuild_workflow(office, office.round_chain)
     await office.cast_votes(office.officers, names)
     await office.wait_for_stage(other, "acclaimed")
     assert [line.nomination_id for line in office.round.tally.lines] == [other]
@@ -100,7 +100,7 @@ async def test_a_withdrawal_during_a_tie_is_known_after_a_restart(office):
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
     await office.withdraw(second)
     await wait_until(lambda: office.round.withdrawn_late)
-    await rebuild(office, office.round_chain)
+    await rebuild_workflow(office, office.round_chain)
     await office.send_update(office.round_chain, BreakTie(office.leader, (first,), WHY))
     await office.wait_for_stage(first, "acclaimed")
     assert office.round.withdrawn_late == (second,)
@@ -122,7 +122,7 @@ async def test_a_sitting_whose_last_item_was_set_aside_ends_after_a_restart(offi
     await office.record_without_workflow(
         office.get_sitting(sitting), SetAsideItem(office.secretary, name, Aside.PUT_OFF, "Chờ")
     )
-    await rebuild(office, f"sitting:{sitting}")
+    await rebuild_workflow(office, f"sitting:{sitting}")
     concluded = await office.wait_for_conclusion(sitting)
     assert (concluded.agenda, [one.way for one in concluded.set_aside]) == ((), [Aside.PUT_OFF])
     await office.wait_for_stage(name, "awaiting_council")

@@ -9,7 +9,7 @@ from suyton.domain.errors import CaseFull, Unrecordable
 from suyton.domain.round.requests import ExtendScoring, SubmitSelfScore
 from suyton.domain.sitting.requests import RecordDiffering
 from tests.fixtures.offices import run_office
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 
 pytestmark = pytest.mark.slow
 
@@ -19,17 +19,17 @@ BEYOND_TIME = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 async def test_a_text_and_a_time_that_cannot_be_stored_do_not_stop_the_case(dev_server, database):
     async with run_office(dev_server, database) as office:
         await office.open_round()
-        score = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(97), "NUL \0")
+        score = SubmitSelfScore(office.officer(FIRST_UNIT), FIRST_UNIT, Decimal(97), "NUL \0")
         if database.engine.dialect.name == "postgresql":  # SQLite keeps it
             with pytest.raises(Unrecordable):
                 await office.send_update(office.round_chain, score)
         extension = ExtendScoring(office.leader, BEYOND_TIME, "Chờ hai đơn vị")
         with pytest.raises(Unrecordable):
             await office.send_update(office.round_chain, extension)
-        plain = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98), "Đủ")
+        plain = SubmitSelfScore(office.officer(FIRST_UNIT), FIRST_UNIT, Decimal(98), "Đủ")
         await office.send_update(office.round_chain, plain)
         scores = {one.unit_id: one.self_score for one in office.round.scores}
-        assert scores[FIRST] == Decimal(98)
+        assert scores[FIRST_UNIT] == Decimal(98)
 
 
 async def test_nobody_can_write_so_much_that_a_case_stands_still(dev_server, sqlite_database):

@@ -5,7 +5,7 @@ import pytest
 from suyton.domain.errors import AlreadyProposed
 from suyton.domain.nomination.requests import Propose
 from tests.fixtures.offices import run_office
-from tests.support.case_driver import FIRST
+from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 from tests.workflows.workers.converters import ENCRYPTING, speaking
 
@@ -16,7 +16,7 @@ REASON = "Đang thanh tra"
 
 async def stored_history(office: Office, nomination: str) -> bytes:
     """Return all that Temporal stores of a case that was held and wrongly proposed again."""
-    request = Propose(office.officer(FIRST), "Vẫn là đơn vị ấy", ())
+    request = Propose(office.officer(FIRST_UNIT), "Vẫn là đơn vị ấy", ())
     with pytest.raises(AlreadyProposed):
         await office.act_on_nomination(nomination, request)
     handle = office.client.get_workflow_handle(f"nomination:{nomination}")

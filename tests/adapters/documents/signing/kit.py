@@ -21,21 +21,21 @@ from suyton.domain.decision.signing import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
-from tests.papers.samples import GRANT, paper_content
+from tests.papers.samples import GRANT, build_paper_content
 from tests.support.papers.pki import Authority, Issued, write_keys, write_trust
 
-CHAIRMAN, OFFICE, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
+CHAIRMAN, SEAL_HOLDER, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
 ON_TOKEN = "pho-chu-tich"
-AT = datetime(2024, 1, 5, 2, 30, tzinfo=UTC)
+SIGNED_AT = datetime(2024, 1, 5, 2, 30, tzinfo=UTC)
 NUMBER_GIVEN = "2051/QĐ-UBND"
-DATED = "Bắc Kạn, ngày 05 tháng 01 năm 2024"
+DATE_LINE = "Bắc Kạn, ngày 05 tháng 01 năm 2024"
 
 APPEARANCES = AppearanceRenderer(system_fonts=False)
 FIELDS = NumberFields(APPEARANCES)
 
 
 def render_decision() -> RenderedPdf:
-    return TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, paper_content(GRANT), AT)
+    return TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, build_paper_content(GRANT), SIGNED_AT)
 
 
 def add_fields_as_released() -> bytes:
@@ -65,7 +65,7 @@ class SigningKit:
         self.office = self.authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa")
         self.trust = TrustFolder(write_trust(self.folder / "trust", self.root, self.authority))
         self.save_key(CHAIRMAN, self.chairman)
-        self.save_key(OFFICE, self.office)
+        self.save_key(SEAL_HOLDER, self.office)
         self.keys = KeyRing(self.folder / "keys")
         self.signer = PadesSigner(self.keys, self.trust, APPEARANCES)
         self.checker = PadesChecker(self.trust)
@@ -73,13 +73,13 @@ class SigningKit:
     def save_key(self, holder: str, issued: Issued) -> None:
         write_keys(self.folder / "keys", {holder: issued}, SECRET)
 
-    def signed_by(self, holder: str, pdf: bytes, at: datetime = AT) -> bytes:
-        field = SEAL if holder == OFFICE else SIGNATURE
+    def signed_by(self, holder: str, pdf: bytes, at: datetime = SIGNED_AT) -> bytes:
+        field = SEAL if holder == SEAL_HOLDER else SIGNATURE
         return self.signer.sign(pdf, SignatureSpec(holder, field, at), SECRET)
 
     def signed_by_wish(self, holder: str, pdf: bytes, secret: str) -> bytes:
         """By any holder in the person's place."""
-        return self.signer.sign(pdf, SignatureSpec(holder, SIGNATURE, AT), secret)
+        return self.signer.sign(pdf, SignatureSpec(holder, SIGNATURE, SIGNED_AT), secret)
 
     def check(self, after: bytes, by: Issued | None = None) -> SignatureFacts:
         """As for the person's signature on the prepared paper."""
@@ -101,8 +101,8 @@ class SigningKit:
 
     @cached_property
     def numbered(self) -> bytes:
-        return FIELDS.fill_number_and_date(self.signed, NUMBER_GIVEN, DATED)
+        return FIELDS.fill_number_and_date(self.signed, NUMBER_GIVEN, DATE_LINE)
 
     @cached_property
     def sealed(self) -> bytes:
-        return self.signed_by(OFFICE, self.numbered)
+        return self.signed_by(SEAL_HOLDER, self.numbered)

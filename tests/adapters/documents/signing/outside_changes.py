@@ -19,7 +19,7 @@ Box = tuple[float, float, float, float]
 FREE = FieldPosition(1, 20, 5, 60, 10)
 
 
-def signed_outside(
+def sign_with_other_software(
     desk: SigningKit,
     pdf: bytes,
     field: str,
@@ -45,9 +45,9 @@ def signed_outside(
     return signed
 
 
-def signed_in_a_box(desk: SigningKit, pdf: bytes, place: FieldPosition, field: str = "Signature1") -> bytes:
+def sign_in_added_field(desk: SigningKit, pdf: bytes, place: FieldPosition, field: str = "Signature1") -> bytes:
     """Sign in a field that the other software adds itself."""
-    return signed_outside(desk, pdf, field, convert_to_pdf_rect(Revision(pdf), place), page=place.page)
+    return sign_with_other_software(desk, pdf, field, convert_to_pdf_rect(Revision(pdf), place), page=place.page)
 
 
 def with_a_note(pdf: bytes) -> bytes:

@@ -11,19 +11,19 @@ from suyton.adapters.documents.signing.signer import PadesLevel, PadesSigner
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     APPEARANCES,
-    AT,
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     SECRET,
+    SIGNED_AT,
     SigningKit,
 )
 from tests.support.papers.time_stamps import TimeStamps, stamper
 
 
-def signer_of(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> PadesSigner:
+def build_signer(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> PadesSigner:
     stamper = RequestsHTTPTimeStamper(authority.url)
     return PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper)
 
@@ -31,11 +31,11 @@ def signer_of(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> Pad
 def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
     """Sign with a P-256 key and then with an RSA key."""
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
-    at = AT + timedelta(seconds=5)
+    at = SIGNED_AT + timedelta(seconds=5)
     signer = PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at))
-    signed = signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    return signer.sign(numbered, SignatureSpec(OFFICE, SEAL, AT), SECRET)
+    signed = signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
+    return signer.sign(numbered, SignatureSpec(SEAL_HOLDER, SEAL, SIGNED_AT), SECRET)
 
 
 GOOD = "Signature is Valid."

@@ -14,7 +14,7 @@ from suyton.demo.keys import render_demo_seal_png, render_demo_signature_png
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.samples import render_paper
 from tests.adapters.documents.signing.kit import APPEARANCES, SigningKit, render_decision
-from tests.papers.samples import long_grant, paper_content
+from tests.papers.samples import build_long_grant, build_paper_content
 
 DOTS_PER_MM = 6
 FRINGES = 0.001
@@ -102,7 +102,7 @@ def test_the_picture_of_a_signature_stands_alone(with_pictures):
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
 def test_a_number_never_breaks(number):
-    annex = render_paper(paper_content(long_grant(12))).places[ANNEX_NUMBER]
+    annex = render_paper(build_paper_content(build_long_grant(12))).places[ANNEX_NUMBER]
     line = APPEARANCES.render_text_line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)
     assert page.get_textpage().get_text_range() == number

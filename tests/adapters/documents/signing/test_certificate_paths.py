@@ -9,16 +9,18 @@ from suyton.adapters.documents.signing.certificates import require_valid_certifi
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, catch_refusal_code
+from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
 
 pytestmark = pytest.mark.slow
 
-YESTERDAY = AT - timedelta(days=1)
+YESTERDAY = SIGNED_AT - timedelta(days=1)
 
 
 def check(issued, folder, crls=()):
-    require_valid_certificate(x509.Certificate.load(issued.der), TrustFolder(folder).load_snapshot(), AT, crls=crls)
+    require_valid_certificate(
+        x509.Certificate.load(issued.der), TrustFolder(folder).load_snapshot(), SIGNED_AT, crls=crls
+    )
 
 
 def find_cause(issued, folder, crls=()):
@@ -60,8 +62,8 @@ def test_md5_is_refused_even_from_an_entered_authority(tmp_path):
 
 
 def test_sha1_is_not_allowed_as_the_digest_of_a_document():
-    policy = TrustFolder(None).load_snapshot().build_path_context(AT).algorithm_policy
-    assert not policy.digest_algorithm_allowed(algos.DigestAlgorithm({"algorithm": "sha1"}), AT)
+    policy = TrustFolder(None).load_snapshot().build_path_context(SIGNED_AT).algorithm_policy
+    assert not policy.digest_algorithm_allowed(algos.DigestAlgorithm({"algorithm": "sha1"}), SIGNED_AT)
 
 
 @pytest.mark.parametrize(
@@ -137,5 +139,5 @@ def test_a_revoked_authority_takes_its_certificates_with_it(root, authority, tmp
 def test_signing_names_the_cause(own_kit):
     (own_kit.folder / "trust" / "crls" / "1.crl").unlink()
     with pytest.raises(CertificateUntrusted) as refusal:
-        own_kit.signer.ready(CHAIRMAN, SECRET, AT)
+        own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)
     assert refusal.value.facts["cause"] == "list_missing"

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.documents.signing.configured import build_signing_adapters
 from suyton.settings import Settings, SettingsFault
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, catch_refusal_code
+from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code
 
 
 @pytest.fixture
@@ -18,7 +18,7 @@ def settings(tmp_path: Path) -> Settings:
 @pytest.mark.slow
 def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, kit):
     signing = build_signing_adapters(settings)
-    assert catch_refusal_code(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
+    assert catch_refusal_code(lambda: signing.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "key_missing"
     (facts,) = signing.checker.examine(kit.signed).signatures
     assert facts.fault == "certificate_untrusted"
 
@@ -26,7 +26,7 @@ def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, kit)
 def test_keys_and_trust_are_taken_from_their_folders(settings, kit):
     keys, trust = kit.folder / "keys", kit.folder / "trust"
     signing = build_signing_adapters(replace(settings, signing_keys_dir=keys, trust_dir=trust))
-    assert signing.signer.ready(CHAIRMAN, SECRET, AT) == kit.chairman.described
+    assert signing.signer.ready(CHAIRMAN, SECRET, SIGNED_AT) == kit.chairman.described
 
 
 def test_a_level_without_its_authority_is_reported_at_startup(settings):

@@ -36,7 +36,7 @@ def quiet() -> Iterator[None]:
     logging.disable(logging.NOTSET)
 
 
-def contents_of(pdf: bytes) -> tuple[int, int]:
+def find_signature_span(pdf: bytes) -> tuple[int, int]:
     """Where the hexadecimal form of the signature begins and ends."""
     start = pdf.index(b"/Contents <") + len(b"/Contents <")
     return start, pdf.index(b">", start)
@@ -44,7 +44,7 @@ def contents_of(pdf: bytes) -> tuple[int, int]:
 
 def changed(pdf: bytes, position: int, chance: random.Random) -> bytes:
     """Another byte in that place; within the signature another digit of its hexadecimal form."""
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     choices = b"0123456789ABCDEF" if start <= position < end else bytes(range(256))
     byte = chance.choice([one for one in choices if one != pdf[position]])
     return pdf[:position] + bytes([byte]) + pdf[position + 1 :]
@@ -64,7 +64,7 @@ def without_hashes(examined: Examination) -> Examination:
 
 def test_a_byte_changed_outside_the_signature_is_always_found(kit):
     pdf, chance = kit.signed, random.Random(SEED)
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     marks = [place for match in STRUCTURE.finditer(pdf) for place in range(*match.span())]
     positions = chance.sample(range(len(pdf)), 250) + chance.sample(marks, 150)
     outside = [position for position in positions if not start <= position < end]
@@ -75,7 +75,7 @@ def test_a_byte_changed_outside_the_signature_is_always_found(kit):
 
 def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
     pdf, chance = kit.signed, random.Random(SEED)
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     contents = bytes.fromhex(pdf[start:end].decode())
     positions = chance.sample(range(start, end), 300)
     good = kit.checker.examine(pdf)
@@ -100,7 +100,7 @@ def meaningless(desk: SigningKit, contents: bytes) -> set[int]:
 
 def test_what_fills_up_the_place_of_the_signature_is_zeros(kit):
     pdf = kit.signed
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     length = peek(bytes.fromhex(pdf[start:end].decode()))
     for position in (start + 2 * length, (start + 2 * length + end) // 2, end - 1):
         (facts,) = kit.checker.examine(pdf[:position] + b"1" + pdf[position + 1 :]).signatures
@@ -109,7 +109,7 @@ def test_what_fills_up_the_place_of_the_signature_is_zeros(kit):
 
 def test_a_change_of_letter_case_is_detected(kit):
     pdf = kit.signed
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     position = next(at for at in range(start, end) if pdf[at : at + 1] in b"ABCDEF")
     altered = pdf[:position] + pdf[position : position + 1].lower() + pdf[position + 1 :]
     (facts,) = kit.checker.examine(altered).signatures
@@ -118,7 +118,7 @@ def test_a_change_of_letter_case_is_detected(kit):
 
 def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(kit):
     pdf = kit.signed
-    start, end = contents_of(pdf)
+    start, end = find_signature_span(pdf)
     altered = pdf[:start] + pdf[start:end].lower() + pdf[end:]
     assert goes_unnoticed(kit, kit.checker.examine(pdf), altered)
 

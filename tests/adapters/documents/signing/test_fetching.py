@@ -15,8 +15,8 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.documents.signing.signer import PadesLevel
 from suyton.ports.documents import SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.fetching_service import HOUR, Service
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET
-from tests.adapters.documents.signing.sealed_papers import signer_of
+from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT
+from tests.adapters.documents.signing.sealed_papers import build_signer
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
 from tests.support.papers.time_stamps import time_stamps
@@ -49,10 +49,10 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
     assert service.judge(issued) == "good"
     assert not any(one.needs_issuer_or_fresh_crl(datetime.now(UTC)) for one in iter_authorities(service.trust))
 
-    online.authority.revoke(issued, AT)
+    online.authority.revoke(issued, SIGNED_AT)
     service.fetch(issued)
     assert service.judge(issued) == "certificate_revoked"
-    assert service.judge(issued, AT - HOUR) == "good", "what was signed before stays valid"
+    assert service.judge(issued, SIGNED_AT - HOUR) == "good", "what was signed before stays valid"
 
 
 @pytest.mark.parametrize("broken", ["/crl", "/ocsp"])
@@ -66,13 +66,13 @@ def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, t
             service = Service(tmp_path / "entered", sqlite_database, root.authority, below)
             service.fetch(issued)
             assert service.judge(issued) == "good"
-            root.authority.revoke(below.own, AT)
+            root.authority.revoke(below.own, SIGNED_AT)
             service.fetch(issued)
             assert service.judge(issued) == "certificate_revoked"
 
 
 def test_a_new_responder_speaks_for_an_old_signature(online, service, issued):
-    signed_at, responder_valid_from = AT, datetime.now(UTC) - HOUR
+    signed_at, responder_valid_from = SIGNED_AT, datetime.now(UTC) - HOUR
     assert signed_at < responder_valid_from
     online.replies["/crl"] = 404, b""  # so that only the OCSP responder can vouch for the certificate
     online.delegate(valid_from=responder_valid_from)
@@ -139,7 +139,7 @@ def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
 
 
 def test_an_answer_must_be_current_and_know_this_certificate(online, service, issued):
-    online.replies["/crl"] = 200, online.authority.crl(until=AT)
+    online.replies["/crl"] = 200, online.authority.crl(until=SIGNED_AT)
     for answer, failure in {
         online.answer(issued, 2 * HOUR): "outdated",
         online.answer(issued, known=False): "no_status",
@@ -199,9 +199,9 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_d
         service.fetch(issued, stamping)
         online.asked.clear()
 
-        with time_stamps(stamping, AT) as stamps:
-            signer = signer_of(own_kit, stamps, PadesLevel.LONG_TERM)
-            signed = signer.sign(own_kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
+        with time_stamps(stamping, SIGNED_AT) as stamps:
+            signer = build_signer(own_kit, stamps, PadesLevel.LONG_TERM)
+            signed = signer.sign(own_kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
         assert PdfFileReader(BytesIO(signed)).root["/DSS"]["/OCSPs"]
         checker = PadesChecker(service.trust)
         checker.check_added(own_kit.paper, signed, SIGNATURE, (issued.fingerprint,))

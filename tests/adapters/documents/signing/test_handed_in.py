@@ -17,7 +17,15 @@ from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.samples import RENDERER
-from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, catch_refusal_code
+from tests.adapters.documents.signing.kit import (
+    APPEARANCES,
+    CHAIRMAN,
+    FIELDS,
+    SEAL_HOLDER,
+    SECRET,
+    SIGNED_AT,
+    catch_refusal_code,
+)
 
 
 @pytest.mark.slow
@@ -26,7 +34,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     trust = TrustFolder(None, MirroredFiles(store, lambda: named).sync_folder)
     signer, checker = PadesSigner(kit.keys, trust, APPEARANCES), PadesChecker(trust)
     papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
-    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_untrusted"
 
     own = kit.authority.own.der, kit.authority.crl()
     for number, content in enumerate((*own, kit.root.own.der)):
@@ -34,10 +42,10 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})
         place = split_authority_file(content, "x")[0].place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
-    for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (OFFICE, kit.office, SEAL)):
-        page = papers.render_signing_test_page(BoundCertificate(holder, "bac-kan", issued.described, AT))
-        signed = signer.sign(page, SignatureSpec(holder, field, AT), SECRET)
+    for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (SEAL_HOLDER, kit.office, SEAL)):
+        page = papers.render_signing_test_page(BoundCertificate(holder, "bac-kan", issued.described, SIGNED_AT))
+        signed = signer.sign(page, SignatureSpec(holder, field, SIGNED_AT), SECRET)
         checker.check_added(page, signed, field, (issued.fingerprint,))
 
     named.clear()
-    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_untrusted"

@@ -12,23 +12,23 @@ from suyton.domain.decision.certificates import Certificate
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.kit import (
     APPEARANCES,
-    AT,
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     SECRET,
+    SIGNED_AT,
     SigningKit,
     catch_refusal_code,
 )
-from tests.adapters.documents.signing.sealed_papers import signer_of
+from tests.adapters.documents.signing.sealed_papers import build_signer
 from tests.support.papers.pki import write_trust
 from tests.support.papers.time_stamps import TimeStamps, time_stamps
 
 pytestmark = pytest.mark.slow
 
-STAMPED_AT = AT + timedelta(seconds=20)
+STAMPED_AT = SIGNED_AT + timedelta(seconds=20)
 WITH_TIME = [PadesLevel.TIME, PadesLevel.LONG_TERM, PadesLevel.ARCHIVE]
 
 
@@ -43,20 +43,20 @@ def signed_for_long(desk: SigningKit) -> bytes:
     """Sign with a timestamp and with validation data for the certificates."""
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
     with time_stamps(stamping, STAMPED_AT) as answering:
-        signer = signer_of(desk, answering, PadesLevel.LONG_TERM)
-        return signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
+        signer = build_signer(desk, answering, PadesLevel.LONG_TERM)
+        return signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
 
 
 @pytest.mark.parametrize("level", WITH_TIME)
 def test_person_and_office_sign_at_every_level_with_an_attested_time(kit, authority, level):
-    signer = signer_of(kit, authority, level)
-    signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
+    signer = build_signer(kit, authority, level)
+    signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
     person = kit.check(signed)
     assert (person.level, person.signed_at) == (level.upper(), STAMPED_AT)
     assert person.time_attested
 
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    sealed = signer.sign(numbered, SignatureSpec(OFFICE, SEAL, AT), SECRET)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
+    sealed = signer.sign(numbered, SignatureSpec(SEAL_HOLDER, SEAL, SIGNED_AT), SECRET)
     kit.checker.check_added(numbered, sealed, SEAL, (kit.office.fingerprint,))
     found = kit.checker.examine(sealed)
     assert found.whole
@@ -70,24 +70,24 @@ def test_a_level_that_needs_a_time_stamp_needs_its_authority(kit):
 
 
 def test_a_failing_timestamp_authority_stops_signing_and_is_checked_before_numbering(kit, authority):
-    signer = signer_of(kit, authority, PadesLevel.TIME)
-    spec = SignatureSpec(CHAIRMAN, SIGNATURE, AT)
+    signer = build_signer(kit, authority, PadesLevel.TIME)
+    spec = SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT)
     authority.is_away = True
     try:
-        assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "time_stamp_absent"
+        assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "time_stamp_absent"
         assert catch_refusal_code(lambda: signer.sign(kit.paper, spec, SECRET)) == "time_stamp_absent"
     finally:
         authority.is_away = False
-    assert isinstance(signer.ready(CHAIRMAN, SECRET, AT), Certificate)
+    assert isinstance(signer.ready(CHAIRMAN, SECRET, SIGNED_AT), Certificate)
 
 
 def test_an_untrusted_timestamp_attests_nothing(kit, own_kit):
     untrusted = own_kit.authority.issue("TSA lạ", "rsa", stamps_time=True)
     with time_stamps(untrusted, STAMPED_AT) as answering:
-        signer = signer_of(kit, answering, PadesLevel.TIME)
-        signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, AT), SECRET)
+        signer = build_signer(kit, answering, PadesLevel.TIME)
+        signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
     (facts,) = kit.checker.examine(signed).signatures
-    assert (facts.level, facts.time_attested, facts.signed_at) == ("B-B", False, AT)
+    assert (facts.level, facts.time_attested, facts.signed_at) == ("B-B", False, SIGNED_AT)
     assert facts.fault == ""
 
 
@@ -99,7 +99,7 @@ def test_a_certificate_revoked_after_the_attested_time_still_counts(own_kit):
 
 def test_one_revoked_before_it_does_not(own_kit):
     signed = signed_for_long(own_kit)
-    own_kit.revoke(own_kit.chairman, AT - timedelta(days=1))
+    own_kit.revoke(own_kit.chairman, SIGNED_AT - timedelta(days=1))
     (facts,) = own_kit.checker.examine(signed).signatures
     assert (facts.trusted, facts.fault) == (False, "certificate_revoked")
     assert facts.intact
@@ -108,7 +108,7 @@ def test_one_revoked_before_it_does_not(own_kit):
 
 def test_a_time_that_nobody_attests_cannot_be_set_back(own_kit):
     signed = own_kit.signed
-    own_kit.revoke(own_kit.chairman, AT + timedelta(days=1))
+    own_kit.revoke(own_kit.chairman, SIGNED_AT + timedelta(days=1))
     (facts,) = own_kit.checker.examine(signed).signatures
     assert facts.trusted, "as of the time it claims"
     assert catch_refusal_code(lambda: own_kit.check(signed)) == "certificate_revoked"
@@ -123,9 +123,9 @@ def test_the_clock_is_used_where_no_time_is_attested(own_kit):
 def test_a_revocation_list_is_required(own_kit):
     for file in (own_kit.folder / "trust" / "crls").iterdir():
         file.unlink()
-    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
+    assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_untrusted"
     write_trust(own_kit.folder / "trust", own_kit.root, own_kit.authority)
-    own_kit.signer.ready(CHAIRMAN, SECRET, AT)
+    own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)
 
 
 def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(own_kit):
@@ -150,10 +150,10 @@ def test_a_file_that_is_no_certificate_is_named(own_kit):
 
 def test_a_revoked_time_stamp_authority_attests_nothing(own_kit):
     stamping = own_kit.authority.issue("TSA", "rsa", stamps_time=True)
-    spec = SignatureSpec(CHAIRMAN, SIGNATURE, AT)
+    spec = SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT)
     with time_stamps(stamping, STAMPED_AT) as answering:
-        signer = signer_of(own_kit, answering, PadesLevel.LONG_TERM)
+        signer = build_signer(own_kit, answering, PadesLevel.LONG_TERM)
         signed = signer.sign(own_kit.paper, spec, SECRET)
-        own_kit.revoke(stamping, AT - timedelta(days=1))
+        own_kit.revoke(stamping, SIGNED_AT - timedelta(days=1))
         assert catch_refusal_code(lambda: signer.sign(own_kit.paper, spec, SECRET)) == "certificate_revoked"
     assert not own_kit.checker.examine(signed).signatures[0].time_attested

@@ -12,10 +12,10 @@ from suyton.adapters.documents.rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     catch_refusal_code,
     render_decision,
 )
@@ -63,7 +63,7 @@ def test_every_field_is_tied_into_the_tags_for_screen_readers(kit):
 
 def test_the_same_input_gives_the_same_bytes(kit):
     assert FIELDS.add_empty_fields(render_decision()) == kit.paper
-    assert FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATED) == kit.numbered
+    assert FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATE_LINE) == kit.numbered
 
 
 def test_each_step_leaves_every_byte_before_it_as_it_was(kit):
@@ -75,12 +75,12 @@ def test_number_and_date_are_read_on_the_page(kit):
     assert NUMBER_GIVEN not in _text(kit.signed)
     text = _text(kit.sealed)
     assert NUMBER_GIVEN in text
-    assert DATED in text
+    assert DATE_LINE in text
 
 
 def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(kit):
     proof = "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
-    sealed = kit.signed_by(OFFICE, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATED, proof))
+    sealed = kit.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATE_LINE, proof))
     found = kit.checker.examine(sealed)
     assert found.proof == proof
     assert found.whole
@@ -95,11 +95,11 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     with_annex = render_decision()
     second = {"AnnexNumber": FieldPosition(1, 30, 230, 31, 6), "AnnexDate": FieldPosition(1, 70, 230, 53, 6)}
     paper = FIELDS.add_empty_fields(replace(with_annex, places={**with_annex.places, **second}))
-    numbered = FIELDS.fill_number_and_date(kit.signed_by(CHAIRMAN, paper), NUMBER_GIVEN, DATED)
+    numbered = FIELDS.fill_number_and_date(kit.signed_by(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN
     assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"
-    found = kit.checker.examine(kit.signed_by(OFFICE, numbered))
+    found = kit.checker.examine(kit.signed_by(SEAL_HOLDER, numbered))
     assert [one.fault for one in found.signatures] == ["", ""]
 
 
@@ -120,7 +120,7 @@ def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(
 
 
 def test_a_number_filled_in_again_after_the_seal_is_found(kit):
-    person, seal = kit.checker.examine(FIELDS.fill_number_and_date(kit.sealed, "9999/QĐ-UBND", DATED)).signatures
+    person, seal = kit.checker.examine(FIELDS.fill_number_and_date(kit.sealed, "9999/QĐ-UBND", DATE_LINE)).signatures
     assert seal.intact
     assert not seal.covers_file
     assert seal.fault == "document_altered"

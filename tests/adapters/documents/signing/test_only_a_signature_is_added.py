@@ -11,14 +11,19 @@ from suyton.adapters.documents.rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     catch_refusal_code,
     render_decision,
 )
-from tests.adapters.documents.signing.outside_changes import FREE, signed_in_a_box, signed_outside, with_a_note
+from tests.adapters.documents.signing.outside_changes import (
+    FREE,
+    sign_in_added_field,
+    sign_with_other_software,
+    with_a_note,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -34,17 +39,17 @@ def test_a_signature_made_here_is_what_was_added(kit):
 
 @pytest.mark.parametrize("subfilter", ["adbe.pkcs7.detached", "ETSI.CAdES.detached"])
 def test_a_signature_made_with_other_software_is_as_good(kit, subfilter):
-    signed = signed_outside(kit, kit.paper, SIGNATURE, subfilter=subfilter)
+    signed = sign_with_other_software(kit, kit.paper, SIGNATURE, subfilter=subfilter)
     assert kit.check(signed).trusted
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    sealed = kit.signed_by(OFFICE, numbered)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
+    sealed = kit.signed_by(SEAL_HOLDER, numbered)
     assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
 
 
 def test_a_field_of_its_own_will_do_where_nothing_is_rendered_elsewhere(kit):
-    unseen = signed_outside(kit, kit.paper, "Signature1")
+    unseen = sign_with_other_software(kit, kit.paper, "Signature1")
     assert kit.check(unseen).field == "Signature1"
-    within = signed_in_a_box(kit, kit.paper, PREPARED)
+    within = sign_in_added_field(kit, kit.paper, PREPARED)
     assert kit.check(within).field == "Signature1"
 
 
@@ -54,10 +59,10 @@ def test_a_field_of_its_own_will_do_where_nothing_is_rendered_elsewhere(kit):
     ids=["a little wider", "touching the title", "at the head of the page"],
 )
 def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(kit, place):
-    signed = signed_in_a_box(kit, kit.paper, place)
+    signed = sign_in_added_field(kit, kit.paper, place)
     assert kit.check(signed).field == "Signature1"
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
-    sealed = signed_in_a_box(kit, numbered, replace(FREE, left=100), "Signature2")
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
+    sealed = sign_in_added_field(kit, numbered, replace(FREE, left=100), "Signature2")
     mine = (kit.chairman.fingerprint,)
     assert kit.checker.check_added(numbered, sealed, SEAL, mine).field == "Signature2"
     assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
@@ -69,17 +74,17 @@ def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(kit, place):
     ids=["over the text", "a few words in a line", "over those who get a copy"],
 )
 def test_a_box_that_could_hide_or_add_words_is_refused(kit, place):
-    elsewhere = signed_in_a_box(kit, kit.paper, place)
+    elsewhere = sign_in_added_field(kit, kit.paper, place)
     assert catch_refusal_code(lambda: kit.check(elsewhere)) == "signature_covers"
 
 
 def test_a_signature_that_lets_no_number_follow_is_refused(kit):
-    locking = signed_outside(kit, kit.paper, "Signature1", certify=MDPPerm.NO_CHANGES)
+    locking = sign_with_other_software(kit, kit.paper, "Signature1", certify=MDPPerm.NO_CHANGES)
     assert catch_refusal_code(lambda: kit.check(locking)) == "signature_locks"
 
 
 def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_offices(kit):
-    sealed_first = kit.signed_by(OFFICE, kit.paper)
+    sealed_first = kit.signed_by(SEAL_HOLDER, kit.paper)
     assert catch_refusal_code(lambda: kit.check(sealed_first, kit.office)) == "not_signed"
     mine, checked = (kit.chairman.fingerprint,), kit.checker.check_added
     assert catch_refusal_code(lambda: checked(kit.paper, kit.signed, SEAL, mine)) == "not_signed"
@@ -111,13 +116,13 @@ def test_a_file_saved_again_is_altered_even_if_it_looks_the_same(kit):
 
 
 def test_another_prepared_paper_is_altered(kit):
-    other = FIELDS.fill_number_and_date(kit.paper, "1/QĐ-UBND", DATED)
+    other = FIELDS.fill_number_and_date(kit.paper, "1/QĐ-UBND", DATE_LINE)
     refusal = catch_refusal_code(lambda: kit.checker.check_added(other, kit.signed, SIGNATURE, ()))
     assert refusal == "document_altered"
 
 
 def test_a_number_filled_in_before_signing_is_altered(kit):
-    signed = kit.signed_by(CHAIRMAN, FIELDS.fill_number_and_date(kit.paper, NUMBER_GIVEN, DATED))
+    signed = kit.signed_by(CHAIRMAN, FIELDS.fill_number_and_date(kit.paper, NUMBER_GIVEN, DATE_LINE))
     assert catch_refusal_code(lambda: kit.check(signed)) == "document_altered"
 
 
@@ -126,7 +131,7 @@ def test_a_number_filled_in_after_signing_is_altered_too(kit):
 
 
 def test_two_signatures_at_once_are_refused(kit):
-    assert catch_refusal_code(lambda: kit.check(kit.signed_by(OFFICE, kit.signed))) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(kit.signed_by(SEAL_HOLDER, kit.signed))) == "document_altered"
 
 
 def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(kit):

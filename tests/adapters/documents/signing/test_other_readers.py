@@ -11,7 +11,7 @@ from suyton.adapters.documents.signing.allowed_additions import POLICY
 from suyton.adapters.documents.signing.signer import PadesLevel
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
-    AT,
+    SIGNED_AT,
 )
 from tests.adapters.documents.signing.sealed_papers import GOOD, pdfsig, sealed_at
 from tests.support.not_run import needs_pdfsig, needs_softhsm
@@ -28,7 +28,7 @@ def test_all_readers_agree_at_every_level(kit, level, tmp_path):
     poppler = pdfsig(sealed, tmp_path)
     assert (poppler[SIGNATURE], poppler[SEAL]) == (GOOD, GOOD)
     for signature in PdfFileReader(BytesIO(sealed)).embedded_regular_signatures:
-        context = kit.trust.load_snapshot().build_path_context(AT, signature.other_embedded_certs)
+        context = kit.trust.load_snapshot().build_path_context(SIGNED_AT, signature.other_embedded_certs)
         status = asyncio.run(
             async_validate_pdf_signature(
                 signature, context, diff_policy=POLICY if level is PadesLevel.ARCHIVE else None

@@ -11,7 +11,7 @@ from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CheckerBusy, StoreUnavailable
 from suyton.ports.documents import SIGNATURE
-from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, SECRET
+from tests.adapters.documents.signing.kit import APPEARANCES, CHAIRMAN, SECRET, SIGNED_AT
 
 OUTAGES = [OperationalError("SELECT", None, ConnectionError()), StoreUnavailable()]
 
@@ -37,7 +37,7 @@ def test_with_an_unreadable_authority_every_check_asks_to_try_again(kit, tmp_pat
         lambda: SandboxedExaminer(tmp_path).examine_signatures(file),
         lambda: PadesChecker(trust).examine(kit.signed),
         lambda: PadesChecker(trust).check_added(kit.paper, kit.signed, SIGNATURE, ()),
-        lambda: PadesSigner(kit.keys, trust, APPEARANCES).ready(CHAIRMAN, SECRET, AT),
+        lambda: PadesSigner(kit.keys, trust, APPEARANCES).ready(CHAIRMAN, SECRET, SIGNED_AT),
     ):
         with pytest.raises(CheckerBusy, match="signatures_unchecked"):
             check()

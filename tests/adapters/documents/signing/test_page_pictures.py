@@ -6,7 +6,7 @@ import pytest
 from PIL import Image
 
 from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
-from tests.adapters.documents.signing.kit import DATED, NUMBER_GIVEN, catch_refusal_code
+from tests.adapters.documents.signing.kit import DATE_LINE, NUMBER_GIVEN, catch_refusal_code
 
 
 def test_every_page_is_described_with_its_number_its_date_and_its_seal(kit):
@@ -14,7 +14,7 @@ def test_every_page_is_described_with_its_number_its_date_and_its_seal(kit):
     assert "QUYẾT ĐỊNH" in before
     assert NUMBER_GIVEN not in before
     assert NUMBER_GIVEN in after
-    assert DATED in after
+    assert DATE_LINE in after
     assert "ngày 31 tháng 12 năm 2023 của Chính phủ quy định" in after, "a paragraph is one line"
 
 

@@ -8,7 +8,7 @@ from pyhanko_certvalidator.revinfo import validate_crl
 from suyton.adapters.documents.signing import revocation_lists
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
-from tests.adapters.documents.signing.kit import AT, OFFICE, SECRET
+from tests.adapters.documents.signing.kit import SEAL_HOLDER, SECRET, SIGNED_AT
 from tests.support.papers.pki import VALID_FROM
 
 pytestmark = pytest.mark.slow
@@ -50,7 +50,7 @@ def test_checks_neither_parse_nor_walk_a_list_again(own_kit, signed, parsed, mon
         assert facts.fault == "certificate_revoked"
         (own_kit.folder / "trust" / "crls" / f"root{number}.crl").write_bytes(own_kit.root.crl())
     TrustFolder(own_kit.folder / "trust").load_snapshot()
-    own_kit.signer.ready(OFFICE, SECRET, AT)  # not on the list
+    own_kit.signer.ready(SEAL_HOLDER, SECRET, SIGNED_AT)  # not on the list
     assert (parsed.count(2001), max(walked)) == (1, 0)
 
 

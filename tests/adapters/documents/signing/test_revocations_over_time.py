@@ -11,11 +11,11 @@ from suyton.adapters.documents.signing.revocation_memory import remember_revocat
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.adapters.documents.signing.fetching_service import HOUR, Service
-from tests.adapters.documents.signing.kit import AT
+from tests.adapters.documents.signing.kit import SIGNED_AT
 from tests.support.papers.online_authority import online_authority
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
 
-FIRST, SECOND, THIRD = (AT + timedelta(days=days) for days in (1, 2, 3))
+FIRST, SECOND, THIRD = (SIGNED_AT + timedelta(days=days) for days in (1, 2, 3))
 HOLD, REVOKED = "certificate_hold", "certificate_revoked"
 
 
@@ -35,7 +35,7 @@ def service(authority, sqlite_database, tmp_path):
     return Service(tmp_path / "entered", sqlite_database, authority)
 
 
-def install(service, **lists):
+def install_revocation_lists(service, **lists):
     for name, content in lists.items():
         (service.folder / "crls" / f"{name}.crl").write_bytes(content)
 
@@ -46,11 +46,11 @@ def test_a_delta_list_is_fetched_and_applied_wherever_it_is_named(online, author
     in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
     base = authority.crl(FIRST, VALID_TO, *in_list)
     if named_in == "uploaded base list":
-        install(service, base=base)
+        install_revocation_lists(service, base=base)
     else:
         in_certificate.append(x509.CRLDistributionPoints(name_points(f"{online.url}/crl")))
     good, revoked = (authority.issue(name, extensions=in_certificate) for name in "AB")
-    authority.revoke(revoked, AT)
+    authority.revoke(revoked, SIGNED_AT)
     online.replies |= {"/crl": (200, base), "/delta": (200, authority.delta_crl(SECOND))}
     assert service.fetch(good, revoked) == {"crl": None}
     assert online.asked.count("/delta") == 1
@@ -59,16 +59,16 @@ def test_a_delta_list_is_fetched_and_applied_wherever_it_is_named(online, author
 
 def test_an_address_in_a_list_that_the_authority_did_not_sign_is_never_contacted(online, authority, service):
     freshest = x509.FreshestCRL(name_points(f"{online.url}/delta"))
-    install(service, forged=Authority.root("CA trực tuyến").crl(FIRST, VALID_TO, freshest))
+    install_revocation_lists(service, forged=Authority.root("CA trực tuyến").crl(FIRST, VALID_TO, freshest))
     service.fetch(authority.issue("A"))
     assert online.asked == []
 
 
 def test_the_missing_half_of_a_base_and_delta_list_is_named(online, authority, service):
     issued, freshest = authority.issue("A"), x509.FreshestCRL(name_points(f"{online.url}/delta"))
-    install(service, only=authority.delta_crl(SECOND))
+    install_revocation_lists(service, only=authority.delta_crl(SECOND))
     assert service.judge(issued) == "list_missing"
-    install(service, only=authority.crl(FIRST, VALID_TO, freshest))
+    install_revocation_lists(service, only=authority.crl(FIRST, VALID_TO, freshest))
     assert service.judge(issued) == "delta_missing"
 
 
@@ -77,21 +77,21 @@ def test_a_named_delta_list_must_be_current_and_fit_the_base_list(online, author
     freshest = [x509.FreshestCRL(name_points(f"{online.url}/delta"))]
     in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
     issued = authority.issue("A", extensions=in_certificate)
-    install(service, base=authority.crl(FIRST, VALID_TO, *in_list))
+    install_revocation_lists(service, base=authority.crl(FIRST, VALID_TO, *in_list))
     assert service.judge(issued) == "delta_missing"
     for unusable in authority.crl(SECOND, THIRD, x509.DeltaCRLIndicator(1)), authority.delta_crl(SECOND, 9):
-        install(service, delta=unusable)
+        install_revocation_lists(service, delta=unusable)
         assert service.judge(issued) == "delta_missing"
-    install(service, delta=authority.delta_crl(SECOND))
+    install_revocation_lists(service, delta=authority.delta_crl(SECOND))
     assert service.judge(issued) == "good"
 
 
 def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, service):
     issued, earlier, later = authority.issue("A"), authority.crl(FIRST), authority.crl(THIRD)
-    authority.revoke(issued, AT, HOLD)
-    install(service, earlier=earlier, holding=authority.crl(SECOND))
+    authority.revoke(issued, SIGNED_AT, HOLD)
+    install_revocation_lists(service, earlier=earlier, holding=authority.crl(SECOND))
     assert service.judge(issued) == REVOKED
-    install(service, later=later)
+    install_revocation_lists(service, later=later)
     assert service.judge(issued) == "good"
 
 
@@ -99,13 +99,13 @@ def test_only_the_right_delta_list_lifts_a_hold(authority, service):
     issued, namesake = authority.issue("A"), Authority.root("CA trực tuyến")
     silent = authority.delta_crl(THIRD)
     authority.revoke(issued, SECOND, HOLD)
-    install(service, base=authority.crl(SECOND))
+    install_revocation_lists(service, base=authority.crl(SECOND))
     for one in authority, namesake:
         one.revoke(issued, SECOND, "remove_from_crl")
     for delta in silent, authority.delta_crl(FIRST), authority.delta_crl(THIRD, 9), namesake.delta_crl(THIRD):
-        install(service, delta=delta)
+        install_revocation_lists(service, delta=delta)
         assert service.judge(issued) == REVOKED
-    install(service, delta=authority.delta_crl(THIRD))
+    install_revocation_lists(service, delta=authority.delta_crl(THIRD))
     assert service.judge(issued) == "good"
 
 
@@ -113,15 +113,15 @@ def test_a_list_of_the_authoritys_next_key_lifts_no_hold(sqlite_database, tmp_pa
     root = Authority.root("Gốc")
     old, new = root.below("CA"), root.below("CA")
     service, issued = Service(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
-    old.revoke(issued, AT, HOLD)
-    install(service, old=old.crl(FIRST), new=new.crl(SECOND))
+    old.revoke(issued, SIGNED_AT, HOLD)
+    install_revocation_lists(service, old=old.crl(FIRST), new=new.crl(SECOND))
     assert service.judge(issued) == REVOKED
 
 
 def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service):
     issued, lifting = authority.issue("A"), authority.crl(SECOND, THIRD)
-    authority.revoke(issued, AT, HOLD)
-    install(service, holding=authority.crl(FIRST, SECOND), lifting=lifting)
+    authority.revoke(issued, SIGNED_AT, HOLD)
+    install_revocation_lists(service, holding=authority.crl(FIRST, SECOND), lifting=lifting)
     assert service.judge(issued) == "list_expired"
 
 
@@ -130,7 +130,7 @@ def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service)
 def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, service, source, reason, afterwards):
     issued, authority = online.issue("A"), online.authority
     online.replies |= {"/crl": (404, b""), "/ocsp": (404, b"")}
-    authority.revoke(issued, AT, reason)
+    authority.revoke(issued, SIGNED_AT, reason)
     made = {"/crl": authority.crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
     online.replies[source] = 200, made[source]
     service.fetch(issued)
@@ -145,8 +145,8 @@ def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, se
 def test_an_expired_list_still_revokes(online, authority, service):
     issued = online.issue("A")
     service.fetch(issued)
-    authority.revoke(issued, AT)
-    install(service, expired=authority.crl(FIRST, SECOND))
+    authority.revoke(issued, SIGNED_AT)
+    install_revocation_lists(service, expired=authority.crl(FIRST, SECOND))
     assert service.judge(issued) == REVOKED
 
 
@@ -172,14 +172,14 @@ def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, s
     good, revoked = (authority.issue(name, extensions=[point]) for name in "AB")
     naming = x509.CertificateIssuer([x509.DirectoryName(authority.own.certificate.subject)])
     entries = [
-        x509.RevokedCertificateBuilder(good.certificate.serial_number, AT).build(),
-        x509.RevokedCertificateBuilder(7, AT).add_extension(naming, critical=True).build(),
-        x509.RevokedCertificateBuilder(revoked.certificate.serial_number, AT).build(),
+        x509.RevokedCertificateBuilder(good.certificate.serial_number, SIGNED_AT).build(),
+        x509.RevokedCertificateBuilder(7, SIGNED_AT).add_extension(naming, critical=True).build(),
+        x509.RevokedCertificateBuilder(revoked.certificate.serial_number, SIGNED_AT).build(),
     ]
     scope = x509.IssuingDistributionPoint(None, None, False, False, None, True, False)
     listed = x509.CertificateRevocationListBuilder(issuer[0].value, FIRST, VALID_TO, revoked_certificates=entries)
     signed = listed.add_extension(scope, critical=True).sign(below.own.key, SHA256())
-    install(service, indirect=signed.public_bytes(Encoding.DER))
+    install_revocation_lists(service, indirect=signed.public_bytes(Encoding.DER))
     assert (service.judge(good), service.judge(revoked)) == ("good", REVOKED)
 
 
@@ -187,8 +187,8 @@ def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, s
 def test_a_bundle_in_the_folder_of_roots_makes_no_root_of_an_intermediate(authority, service, form):
     below = authority.below("CA")
     (service.folder / "roots" / "0.pem").write_bytes(pack(form, below.own, authority.own))
-    authority.revoke(below.own, AT)
-    install(service, root=authority.crl(), below=below.crl())
+    authority.revoke(below.own, SIGNED_AT)
+    install_revocation_lists(service, root=authority.crl(), below=below.crl())
     assert service.judge(below.issue("A")) == REVOKED
 
 
@@ -196,8 +196,8 @@ def test_a_list_that_is_dated_ahead_clears_nothing_and_is_not_fetched(online, au
     issued, ahead = online.issue("A"), authority.crl(datetime.now(UTC) + 2 * HOUR)
     online.replies |= {"/crl": (200, ahead), "/ocsp": (404, b"")}
     assert service.fetch(issued)["crl"] == "outdated"
-    install(service, ahead=ahead)
+    install_revocation_lists(service, ahead=ahead)
     assert service.judge(issued) == "list_missing"
-    authority.revoke(issued, AT, HOLD)
-    install(service, holding=authority.crl(FIRST))
+    authority.revoke(issued, SIGNED_AT, HOLD)
+    install_revocation_lists(service, holding=authority.crl(FIRST))
     assert service.judge(issued) == REVOKED

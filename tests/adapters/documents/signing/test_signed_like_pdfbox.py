@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing.keys import load_pkcs12_key
 from suyton.domain.errors import DocumentAltered
 from suyton.ports.documents import SIGNATURE
 from suyton.wording import Wording
-from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, catch_refusal_code
+from tests.adapters.documents.signing.kit import DATE_LINE, FIELDS, NUMBER_GIVEN, SEAL_HOLDER, catch_refusal_code
 
 
 def sign(kit, writer, **options):
@@ -43,7 +43,7 @@ def certify_with_indirect_references(kit, monkeypatch, *, overwrites_text=False)
 def test_a_certification_with_indirect_references_is_accepted_numbered_and_sealed(kit, monkeypatch):
     signed = certify_with_indirect_references(kit, monkeypatch)
     assert kit.check(signed).trusted
-    sealed = kit.signed_by(OFFICE, FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED))
+    sealed = kit.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE))
     assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
 
 

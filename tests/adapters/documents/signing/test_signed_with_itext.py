@@ -9,10 +9,10 @@ import pytest
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     SigningKit,
     add_fields_as_released,
     catch_refusal_code,
@@ -50,12 +50,12 @@ class Office:
             SEAL: authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa"),
         }
         self.desk.save_key(CHAIRMAN, self.keys[SIGNATURE])
-        self.desk.save_key(OFFICE, self.keys[SEAL])
+        self.desk.save_key(SEAL_HOLDER, self.keys[SEAL])
         self.numbered = cache(self._sign_and_number)
 
     def sign(self, pdf, field, way, **options):
         if way == KEY:
-            holder = OFFICE if field == SEAL else CHAIRMAN
+            holder = SEAL_HOLDER if field == SEAL else CHAIRMAN
             return self.desk.signed_by(holder, pdf, datetime.now(UTC))
         place = {FIELD: field, ON_PLACE: OwnBox.on_field(pdf, field), ELSEWHERE: FREE[field]}
         return self.itext.sign(pdf, self.keys[field], place.get(way), **options)
@@ -68,7 +68,7 @@ class Office:
 
     def _sign_and_number(self, paper, way, certify=0):
         signed = self.hand_in(paper, SIGNATURE, way, certify=certify)
-        return FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
+        return FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
 
     def assert_valid(self, sealed):
         found = self.desk.checker.examine(sealed)
@@ -100,7 +100,7 @@ def test_poppler_agrees_on_the_usual_way(office, tmp_path):
 def test_cades_is_accepted_too(office, digest):
     options = {"standard": "CADES", "digest": digest}
     signed = office.hand_in(office.desk.paper, SIGNATURE, ON_PLACE, certify=2, **options)
-    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
     office.assert_valid(office.hand_in(numbered, SEAL, ON_PLACE, **options))
 
 

@@ -9,10 +9,10 @@ from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
-    DATED,
+    DATE_LINE,
     FIELDS,
     NUMBER_GIVEN,
-    OFFICE,
+    SEAL_HOLDER,
     catch_refusal_code,
     render_decision,
 )
@@ -29,8 +29,10 @@ def test_poppler_and_a_key_in_the_service_sign_one_paper(kit, by_poppler):
         kit.checker.check_added(pdf, signed, field, (key.fingerprint,))
         return signed
 
-    numbered = FIELDS.fill_number_and_date(hand_in(kit.paper, SIGNATURE, CHAIRMAN, kit.chairman), NUMBER_GIVEN, DATED)
-    found = kit.checker.examine(hand_in(numbered, SEAL, OFFICE, kit.office))
+    numbered = FIELDS.fill_number_and_date(
+        hand_in(kit.paper, SIGNATURE, CHAIRMAN, kit.chairman), NUMBER_GIVEN, DATE_LINE
+    )
+    found = kit.checker.examine(hand_in(numbered, SEAL, SEAL_HOLDER, kit.office))
     assert (found.whole, [one.fault for one in found.signatures]) == (True, ["", ""])
 
 

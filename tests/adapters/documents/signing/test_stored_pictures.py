@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.adapters.documents.signing.kit import AT, CHAIRMAN, OFFICE, SECRET, catch_refusal_code
+from tests.adapters.documents.signing.kit import CHAIRMAN, SEAL_HOLDER, SECRET, SIGNED_AT, catch_refusal_code
 from tests.support.papers.signature_pictures import BAD_PICTURES, GOOD_PICTURE
 
 
@@ -12,7 +12,7 @@ def test_a_stored_picture_that_cannot_be_rendered_is_named(own_kit):
     for content, refusal in BAD_PICTURES:
         for name in ("chu-tich.png", "seal_bac-kan.png"):
             (keys / name).write_bytes(content)
-        assert catch_refusal_code(lambda: own_kit.signer.ready(OFFICE, SECRET, AT)) == refusal
+        assert catch_refusal_code(lambda: own_kit.signer.ready(SEAL_HOLDER, SECRET, SIGNED_AT)) == refusal
         assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == refusal
     (keys / "chu-tich.png").write_bytes(GOOD_PICTURE)
     own_kit.check(own_kit.signed)

@@ -29,7 +29,7 @@ def workbook() -> bytes:
     return written.getvalue()
 
 
-def packed(parts: Mapping[str, bytes]) -> bytes:
+def build_zip(parts: Mapping[str, bytes]) -> bytes:
     """A ZIP package of these parts, in this order."""
     written = io.BytesIO()
     with zipfile.ZipFile(written, "w", zipfile.ZIP_DEFLATED) as package:
@@ -46,7 +46,7 @@ def unpacked(package: bytes) -> dict[str, bytes]:
 def changed(package: bytes, **parts: bytes) -> bytes:
     """The package with parts put in or replaced; ``__`` in a name stands for a slash."""
     new = {name.replace("__", "/"): part for name, part in parts.items()}
-    return packed(unpacked(package) | new)
+    return build_zip(unpacked(package) | new)
 
 
 def renamed_inside(compound: bytes, old: str, new: str) -> bytes:
@@ -57,7 +57,7 @@ def renamed_inside(compound: bytes, old: str, new: str) -> bytes:
     return compound.replace(before, there + (2 * len(new) + 2).to_bytes(2, "little"))
 
 
-WELL = {
+VALID_FILES = {
     "txt": TEXT.encode(),
     "csv": "mã;điểm\nI.1;5\n".encode(),
     "rtf": read_sample("rtf"),
@@ -82,7 +82,7 @@ ILL = {
     "svg": b'<?xml version="1.0"?>\n<svg xmlns="http://www.w3.org/2000/svg"><script/></svg>',
     "xml": b'<?xml version="1.0"?><a/>',
     "picture": b"GIF89a\x01\x00\x01\x00\x00",
-    "archive": packed({"a.txt": b"x"}),
+    "archive": build_zip({"a.txt": b"x"}),
     "encrypted": renamed_inside(read_sample("doc"), "WordDocument", "EncryptedPackage"),
     "unknown": b"\x00\x01\x02\x03",
 }
@@ -97,7 +97,7 @@ MACROS = {
 """Documents that can run code."""
 
 
-def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
+def build_photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
     file = BytesIO()
     Image.new(mode, size, colour).save(file, kind, **options)
     return file.getvalue()

@@ -9,16 +9,25 @@ import pytest
 
 from suyton.adapters.documents.uploads.kinds import OLE_MAGIC, detect_file_kind, detect_zip_kind
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, packed, read_sample, unpacked
+from tests.adapters.documents.uploads.files import (
+    ILL,
+    MACROS,
+    TEXT,
+    VALID_FILES,
+    build_zip,
+    changed,
+    read_sample,
+    unpacked,
+)
 
 
 def detect_kind(content: bytes) -> str:
     return detect_file_kind(io.BytesIO(content))
 
 
-@pytest.mark.parametrize("ending", WELL)
+@pytest.mark.parametrize("ending", VALID_FILES)
 def test_a_file_of_every_allowed_kind_is_detected_by_its_content(ending):
-    assert detect_kind(WELL[ending]) == ("txt" if ending == "csv" else ending)
+    assert detect_kind(VALID_FILES[ending]) == ("txt" if ending == "csv" else ending)
 
 
 @pytest.mark.parametrize("kind", ILL)
@@ -68,14 +77,14 @@ def test_a_document_of_word_online_is_one():
     for ending, part in (("docx", "word/document"), ("xlsx", "xl/workbook")):
         moved = {
             name.replace(part, f"{part}2"): content.replace(part.encode(), f"{part}2".encode())
-            for name, content in unpacked(WELL[ending]).items()
+            for name, content in unpacked(VALID_FILES[ending]).items()
         }
-        assert detect_kind(packed(moved)) == ending
+        assert detect_kind(build_zip(moved)) == ending
 
 
 @pytest.mark.parametrize("before", [b"\r\n", b"\xef\xbb\xbf", b"u\xabZ\x8a{\x9a\x9f\xa9\x00"])
 def test_a_pdf_may_have_something_before_it(before):
-    assert detect_kind(before + WELL["pdf"]) == "pdf"
+    assert detect_kind(before + VALID_FILES["pdf"]) == "pdf"
 
 
 def test_an_empty_library_of_macros_is_none():
@@ -84,13 +93,13 @@ def test_an_empty_library_of_macros_is_none():
 
 
 def test_a_package_of_another_program_is_an_archive():
-    assert detect_kind(packed({"[Content_Types].xml": b"", "ppt/presentation.xml": b""})) == "archive"
-    assert detect_kind(packed({"mimetype": b"application/epub+zip"})) == "archive"
-    assert detect_kind(WELL["xlsx"][:-30]) == "archive"
+    assert detect_kind(build_zip({"[Content_Types].xml": b"", "ppt/presentation.xml": b""})) == "archive"
+    assert detect_kind(build_zip({"mimetype": b"application/epub+zip"})) == "archive"
+    assert detect_kind(VALID_FILES["xlsx"][:-30]) == "archive"
 
 
 def test_a_package_with_endless_contents_is_not_read(monkeypatch):
-    many = packed({f"{'x' * 200}{number}": b"" for number in range(5_000)})
+    many = build_zip({f"{'x' * 200}{number}": b"" for number in range(5_000)})
 
     def opened(*_: object) -> None:
         raise AssertionError("its table of contents was read")
@@ -122,7 +131,7 @@ def test_a_compound_file_whose_table_leads_back_to_itself_ends(first):
 def test_damaged_office_files_are_detected_without_an_exception(ending):
     chance = random.Random(7)
     for _ in range(150):
-        whole = bytearray(WELL[ending][: chance.randrange(9, len(WELL[ending]))])
+        whole = bytearray(VALID_FILES[ending][: chance.randrange(9, len(VALID_FILES[ending]))])
         for _ in range(8):
             whole[chance.randrange(8, len(whole))] = chance.randrange(256)
         assert detect_kind(bytes(whole))
@@ -131,5 +140,5 @@ def test_damaged_office_files_are_detected_without_an_exception(ending):
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_kind_has_a_word(language):
     wording = Wording.load()
-    for kind in (*WELL, *ILL, "macros", "damaged"):
+    for kind in (*VALID_FILES, *ILL, "macros", "damaged"):
         assert wording.has_message(language, f"file_kind.{kind}"), kind

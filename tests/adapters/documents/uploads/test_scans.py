@@ -9,12 +9,12 @@ from PIL import Image
 
 from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
-from tests.adapters.documents.uploads.files import photo
+from tests.adapters.documents.uploads.files import build_photo
 from tests.factories.held_files import HeldFiles
 from tests.support.papers.plain_papers import build_plain_pdf
 
 
-def read(*contents):
+def join_into_scan(*contents):
     """Return the scan of these files, which all claim to be PDFs, and its bytes."""
     store = HeldFiles()
     files = [store.put(BytesIO(one), "application/pdf", "trang.jpg", "scan") for one in contents]
@@ -25,7 +25,7 @@ def read(*contents):
 
 @pytest.mark.slow
 def test_a_pdf_is_stored_as_it_is():
-    scan, content = read(build_plain_pdf("scan"))
+    scan, content = join_into_scan(build_plain_pdf("scan"))
     assert content == build_plain_pdf("scan")
     assert not scan.has_image
 
@@ -34,8 +34,8 @@ def test_a_pdf_is_stored_as_it_is():
 def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     exif = Image.Exif()
     exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
-    photos = photo(size=(800, 600), colour="black", exif=exif), photo("PNG", (800, 600), "black")
-    scan, content = read(*photos)
+    photos = build_photo(size=(800, 600), colour="black", exif=exif), build_photo("PNG", (800, 600), "black")
+    scan, content = join_into_scan(*photos)
     tops = [page.render(grayscale=True).to_pil().getpixel((300, 50)) for page in pypdfium2.PdfDocument(content)]
     assert [grey < 50 for grey in tops] == [True, False], "an upright photo fills the page; a wide one leaves its top"
     assert b"CameraMaker" not in content
@@ -45,19 +45,19 @@ def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
 
 @pytest.mark.slow
 def test_photos_of_any_size_become_pages_of_one_size():
-    _, content = read(photo(size=(300, 400)), photo(size=(2400, 1800)))
+    _, content = join_into_scan(build_photo(size=(300, 400)), build_photo(size=(2400, 1800)))
     assert {tuple(map(round, page.get_size())) for page in pypdfium2.PdfDocument(content)} == {(595, 842)}
 
 
 @pytest.mark.slow
 def test_a_grey_scan_with_16_bits_keeps_its_grey():
-    _, content = read(photo("PNG", colour=100 * 256, mode="I;16"))
+    _, content = join_into_scan(build_photo("PNG", colour=100 * 256, mode="I;16"))
     assert pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil().getpixel((300, 400)) == 100
 
 
 @pytest.mark.slow
 def test_a_transparent_photo_gets_a_white_background():
-    _, content = read(photo("PNG", colour=(0, 0, 0, 0), mode="RGBA"))
+    _, content = join_into_scan(build_photo("PNG", colour=(0, 0, 0, 0), mode="RGBA"))
     page = pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil()
     assert page.getpixel((100, 100)) == 255
 
@@ -66,20 +66,21 @@ def test_a_transparent_photo_gets_a_white_background():
 def test_the_qr_code_of_a_photo_is_read():
     code = BytesIO()
     segno.make("https://thidua.example.vn/verify/7K3M9QXT24ND").save(code, "png", scale=8)
-    assert read(code.getvalue())[0].qr_codes == ["https://thidua.example.vn/verify/7K3M9QXT24ND"]
+    assert join_into_scan(code.getvalue())[0].qr_codes == ["https://thidua.example.vn/verify/7K3M9QXT24ND"]
 
 
 @pytest.mark.parametrize(
-    "content", [b"x", b"a;b\n1;2\n", b"%PDF-1.7\nnothing\n%%EOF", photo()[:300], photo("PNG")[:60]]
+    "content", [b"x", b"a;b\n1;2\n", b"%PDF-1.7\nnothing\n%%EOF", build_photo()[:300], build_photo("PNG")[:60]]
 )
 def test_other_and_damaged_files_are_refused(content):
     with pytest.raises(NotAScan):
-        read(content)
+        join_into_scan(content)
 
 
 @pytest.mark.parametrize(
-    "contents", [(build_plain_pdf("1"), build_plain_pdf("2")), (photo(), build_plain_pdf()), (photo(),) * 41]
+    "contents",
+    [(build_plain_pdf("1"), build_plain_pdf("2")), (build_photo(), build_plain_pdf()), (build_photo(),) * 41],
 )
 def test_a_scan_in_several_pdfs_or_too_many_photos_is_refused(contents):
     with pytest.raises(ScanInParts):
-        read(*contents)
+        join_into_scan(*contents)

@@ -12,7 +12,7 @@ from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import ALLOWED_FILE_TYPES, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
 from suyton.wording import Wording
-from tests.adapters.documents.uploads.files import ILL, MACROS, WELL, photo
+from tests.adapters.documents.uploads.files import ILL, MACROS, VALID_FILES, build_photo
 
 REPORT = Path(__file__).parents[4] / "docs/dossier/achievement_report.pdf"
 
@@ -27,11 +27,11 @@ def uploads(folder: Path) -> Uploads:
     return Uploads(FolderStore(folder, 1), UploadRule())
 
 
-@pytest.mark.parametrize("ending", WELL)
+@pytest.mark.parametrize("ending", VALID_FILES)
 def test_a_file_is_stored_whole_under_its_plain_name_and_real_type(uploads, ending, folder):
-    stored = uploads.validate_and_store(io.BytesIO(WELL[ending]), f"Đề nghị.{ending.upper()}", "other")
+    stored = uploads.validate_and_store(io.BytesIO(VALID_FILES[ending]), f"Đề nghị.{ending.upper()}", "other")
     assert (stored.name, stored.media_type) == (f"De-nghi.{ending}", MEDIA_TYPES[ending])
-    assert (folder / stored.sha256[:2] / stored.sha256).read_bytes() == WELL[ending]
+    assert (folder / stored.sha256[:2] / stored.sha256).read_bytes() == VALID_FILES[ending]
 
 
 @pytest.mark.parametrize("kind", ILL)
@@ -65,7 +65,7 @@ def locked(user: str, owner: str) -> bytes:
         (REPORT.read_bytes()[:15_000], "damaged"),
         (locked("mật khẩu", "khác"), "encrypted"),
         (b"%PDF-1.7\n%%EOF\n", "damaged"),
-        (WELL["pdf"].replace(b"[3 0 R]/Count 1", b"[]/Count 0"), "damaged"),
+        (VALID_FILES["pdf"].replace(b"[3 0 R]/Count 1", b"[]/Count 0"), "damaged"),
     ],
     ids=["its head alone", "half of it", "behind a password", "empty", "no page listed"],
 )
@@ -89,13 +89,13 @@ def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
     ("kind", "ending"), [("png", "jpg"), ("rtf", "doc"), ("xlsx", "xls"), ("jpg", "heic"), ("txt", "xls")]
 )
 def test_an_allowed_type_under_another_name_is_stored_as_what_it_is(uploads, kind, ending):
-    stored = uploads.validate_and_store(io.BytesIO(WELL[kind]), f"bao-cao.{ending}", "other")
+    stored = uploads.validate_and_store(io.BytesIO(VALID_FILES[kind]), f"bao-cao.{ending}", "other")
     assert (stored.name, stored.media_type) == (f"bao-cao.{kind}", MEDIA_TYPES[kind])
 
 
 def test_text_under_the_name_of_a_script_is_refused(uploads, folder):
     with pytest.raises(FileMisnamed) as refusal:
-        uploads.validate_and_store(io.BytesIO(WELL["txt"]), "bao-cao.bat", "other")
+        uploads.validate_and_store(io.BytesIO(VALID_FILES["txt"]), "bao-cao.bat", "other")
     assert refusal.value.facts == {"name": "bao-cao.bat", "said": "bat", "found": "txt"}
     assert not folder.exists()
 
@@ -105,7 +105,7 @@ def test_text_under_the_name_of_a_script_is_refused(uploads, folder):
 )
 def test_a_refusal_says_how_to_save_the_file_and_lists_the_types_of_its_field(uploads, paper_kind, allowed):
     with pytest.raises(FileKindRefused) as refusal:
-        uploads.validate_and_store(io.BytesIO(photo("TIFF")), "quet.tif", paper_kind)
+        uploads.validate_and_store(io.BytesIO(build_photo("TIFF")), "quet.tif", paper_kind)
     message = Wording.load().format_message("en", "error.file_kind_refused", **refusal.value.facts)
     assert "save it as PDF or JPG" in message
     assert message.endswith(f": {allowed}.")
@@ -120,7 +120,7 @@ def test_a_web_archive_that_is_named_as_a_word_file_is_a_web_page(uploads):
 
 
 def test_an_old_word_file_with_a_password_is_refused(uploads):
-    content = bytearray(WELL["doc"])
+    content = bytearray(VALID_FILES["doc"])
     content[content.index(b"\xec\xa5") + 11] |= 1  # the flag in the header of Word's stream
     with pytest.raises(FileKindRefused) as refusal:
         uploads.validate_and_store(io.BytesIO(content), "a.doc", "other")
@@ -128,17 +128,17 @@ def test_an_old_word_file_with_a_password_is_refused(uploads):
 
 
 def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):
-    assert uploads.validate_and_store(io.BytesIO(WELL["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
+    assert uploads.validate_and_store(io.BytesIO(VALID_FILES["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
     for ending in (".jpeg", ".jfif", ""):
-        assert uploads.validate_and_store(io.BytesIO(WELL["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
-    taken = uploads.validate_and_store(io.BytesIO(WELL["pdf"]), "Tờ trình số 15.2026", "other")
+        assert uploads.validate_and_store(io.BytesIO(VALID_FILES["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
+    taken = uploads.validate_and_store(io.BytesIO(VALID_FILES["pdf"]), "Tờ trình số 15.2026", "other")
     assert taken.name == "To-trinh-so-15-2026.pdf"
 
 
 def test_a_province_may_allow_less(folder):
     strict = Uploads(FolderStore(folder, 1), UploadRule(("pdf",), 20))
     with pytest.raises(FileKindRefused) as refusal:
-        strict.validate_and_store(io.BytesIO(WELL["csv"]), "a.csv", "other")
+        strict.validate_and_store(io.BytesIO(VALID_FILES["csv"]), "a.csv", "other")
     assert refusal.value.facts == {"name": "a.csv", "found": "csv", "allowed": "pdf"}
-    stored = strict.validate_and_store(io.BytesIO(WELL["pdf"]), "a" * 90 + ".pdf", "other")
+    stored = strict.validate_and_store(io.BytesIO(VALID_FILES["pdf"]), "a" * 90 + ".pdf", "other")
     assert len(stored.name) == 20

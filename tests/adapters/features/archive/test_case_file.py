@@ -36,7 +36,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         proposing = Act("k", build_officer("a"), NOW, attachments=(PAPER,))
         proposed = nomination.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.cases.record_nomination(proposed)
-        database.cases.record_nomination(samples.proposed("b"))
+        database.cases.record_nomination(samples.build_proposal_step("b"))
         back = build_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
         database.cases.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
         proofs = database.transparency_log.build_inclusion_proofs([proposed.state.chain])

@@ -13,10 +13,10 @@ from tests.adapters.persistence.samples import NOW, add_to_now, build_act
 
 def test_honours_are_counted_by_sort_and_year(database):
     for unit, year in (("u1", 2023), ("u2", 2023), ("u1", 2022)):
-        awarded = samples.altered(samples.proposed(unit, year), stage=NominationStage.AWARDED)
+        awarded = samples.altered(samples.build_proposal_step(unit, year), stage=NominationStage.AWARDED)
         database.cases.record_nomination(awarded)
-    database.cases.record_nomination(samples.proposed("u3"))
-    samples.store(database, NominationStage.FORWARDED, "u4")
+    database.cases.record_nomination(samples.build_proposal_step("u3"))
+    samples.store_nomination(database, NominationStage.FORWARDED, "u4")
     figures = database.case_queries.compute_statistics(NominationFilter(year=2023), NOW)
     assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
@@ -25,8 +25,10 @@ def test_honours_are_counted_by_sort_and_year(database):
 
 
 def test_prizes_are_summed_for_the_matching_recipients_of_readable_decisions(database):
-    cases = tuple(samples.store(database, NominationStage.AWAITING_DECISION, one, decision_id="d-1") for one in "abc")
-    step = samples.drafted(cases)
+    cases = tuple(
+        samples.store_nomination(database, NominationStage.AWAITING_DECISION, one, decision_id="d-1") for one in "abc"
+    )
+    step = samples.build_draft_step(cases)
     priced = (replace(one, prize_vnd=10**place) for place, one in enumerate(step.state.recipients))
     database.cases.record_decision(replace(step, state=with_recipients(step.state, priced)))
     queries, of_b = database.case_queries, NominationFilter(unit_id="b")
@@ -61,11 +63,11 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
 
 def test_what_a_province_has_on_hand_is_counted(database):
     samples.send_back(database, samples.propose(database), due_at=add_to_now(days=5))
-    for recorded in (samples.proposed("u2"), samples.proposed("u3", 2022)):
+    for recorded in (samples.build_proposal_step("u2"), samples.build_proposal_step("u3", 2022)):
         database.cases.record_nomination(recorded)
-    samples.store(database, NominationStage.AWARDED, "u4")
+    samples.store_nomination(database, NominationStage.AWARDED, "u4")
     database.cases.record_round(samples.opened_round())
-    awaiting_council = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
+    awaiting_council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.cases.record_sitting(samples.convened((awaiting_council,)))
     found = database.case_queries.collect_metrics(add_to_now(days=6))
     assert found.cases == {

@@ -7,7 +7,7 @@ from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.persistence.samples import NOW, add_to_now, build_actor
 from tests.factories.databases import set_up_province
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 
 def test_every_account_is_identified_in_one_query(database):
@@ -19,7 +19,7 @@ def test_every_account_is_identified_in_one_query(database):
     for account in accounts.list_accounts():
         token, _ = database.credentials.issue_token(account.id, "test", NOW, None)
         cookie, _ = database.credentials.create_session(account.id, NOW, add_to_now(hours=1))
-        with sent_to(database.engine) as sent:
+        with capture_statements(database.engine) as sent:
             found = (
                 database.callers.authenticate_by_token(token, NOW),
                 database.callers.authenticate_by_session(cookie, NOW),

@@ -79,10 +79,10 @@ class Office(Registrar):
         return self.record_and_reload(self.build_proposal(*args, **fields))
 
     def by_office(self, case, request_class, *args):
-        return self.done(case, request_class(self.actor("so-noi-vu"), *args))
+        return self.record_request(case, request_class(self.actor("so-noi-vu"), *args))
 
     def by_unit(self, case, request_class, *args):
-        return self.done(case, request_class(self.actor(case.unit_id), *args))
+        return self.record_request(case, request_class(self.actor(case.unit_id), *args))
 
     def undo(self, case):
         return self.by_office(case, TakeBack, "", self.database.cases.nomination_before(case))
@@ -93,7 +93,9 @@ class Office(Registrar):
     def issue_on_paper(self, draft, number):
         assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
         today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
-        return self.done(draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment))
+        return self.record_request(
+            draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment)
+        )
 
     def list_used_and_allowed(self, case):
         return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]

@@ -10,9 +10,9 @@ from tests.adapters.persistence.samples import LEADER, NOW, apply_request
 from tests.domain.cases import build_rulebook
 from tests.factories.sheets import TABLE, lines, own
 from tests.support.acting import act_of, adopting
-from tests.support.people import person
+from tests.support.people import build_person
 
-OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
+OFFICER = build_person("u0", (Role.UNIT_OFFICER, "u0"))
 
 
 def record_table(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
@@ -21,13 +21,13 @@ def record_table(database: Database, before: BlocRound, table: ScoreTable, key: 
     return step.state
 
 
-def with_table(database: Database) -> BlocRound:
+def open_round_with_table(database: Database) -> BlocRound:
     opened = samples.opened_round()
     database.cases.record_round(opened)
     return record_table(database, opened.state, TABLE, "table")
 
 
-def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
+def submit_self_sheet(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
     """The unit fills its sheet as the one at this place does."""
     sheet = SubmitSelfSheet(OFFICER, "u0", 1, lines(own(place)))
     return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), build_rulebook())

@@ -162,7 +162,7 @@ def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_all
     office.use_rules()
     round_ = office.round("vhxh", 2023, "truong-khoi")
     loser, winner = (
-        office.process(office.proposed(round_, unit_id, FLAG), A.PLACE_ON_SLATE) for unit_id in (OTHER, UNIT)
+        office.process(office.record_proposal(round_, unit_id, FLAG), A.PLACE_ON_SLATE) for unit_id in (OTHER, UNIT)
     )
     winner = office.process(winner, A.ACCLAIM, A.REPORT)
     loser = office.by_unit(office.process(loser, A.NOT_ACCLAIM), Complain, "Kiểm phiếu sai")
@@ -242,9 +242,9 @@ def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(offic
 
     second, annulment = office.propose("binh"), AnnulEntry(office.actor("chu-tich"), "Ghi nhầm")
     with pytest.raises(AllowanceUsedUp):
-        office.done(entered, annulment)
+        office.record_request(entered, annulment)
     office.by_unit(second, Withdraw, "Rút")
-    assert office.done(entered, annulment).stage == "in_signing"
+    assert office.record_request(entered, annulment).stage == "in_signing"
 
 
 def test_no_allowance_of_a_pack_can_refuse_an_act():

@@ -13,7 +13,7 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence.records.samples import UNIT
-from tests.adapters.persistence.samples import NOW, STANDING, build_officer, store
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, build_officer, store_nomination
 from tests.factories.databases import set_up_province
 
 TITLE = "grassroots_emulation_fighter"
@@ -29,7 +29,7 @@ def database(sqlite_database: Database) -> Database:
 def person(database: Database, unit: str, id_: str, **more: Any) -> Nomination:
     named = {"subject_id": id_, "subject_name": "Vũ Thị Thuỷ", "id": f"n-{id_}", **more}
     kind = SubjectKind.INDIVIDUAL
-    return store(database, NominationStage.IN_APPRAISAL, unit, subject_kind=kind, **named)
+    return store_nomination(database, NominationStage.IN_APPRAISAL, unit, subject_kind=kind, **named)
 
 
 def confirm(database: Database, subject_id: str, unit: str) -> None:
@@ -37,7 +37,7 @@ def confirm(database: Database, subject_id: str, unit: str) -> None:
     for number, fact in enumerate((Honour(TITLE, 2021), Honour(TITLE, 2022), idea)):
         key = f"{subject_id}-{number}"
         database.subject_records.declare(subject_id, key, fact, None, build_officer(unit), key, NOW)
-        database.subject_records.confirm(subject_id, key, STANDING, f"{key}-c", NOW)
+        database.subject_records.confirm(subject_id, key, STANDING_OFFICER, f"{key}-c", NOW)
 
 
 def test_titles_and_initiatives_count_at_the_new_unit(database):
@@ -50,17 +50,17 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     with pytest.raises(NotAuthorised):
         records.carry("thuy", NEXT, build_officer(NEXT), "k", NOW)
     with pytest.raises(RecordNotMovable):
-        records.carry("thuy", UNIT, STANDING, "k", NOW)
-    receipt = records.carry("thuy", NEXT, STANDING, "k", NOW)
-    assert records.carry("thuy", NEXT, STANDING, "k", NOW) == receipt
+        records.carry("thuy", UNIT, STANDING_OFFICER, "k", NOW)
+    receipt = records.carry("thuy", NEXT, STANDING_OFFICER, "k", NOW)
+    assert records.carry("thuy", NEXT, STANDING_OFFICER, "k", NOW) == receipt
     judged = database.subject_records.evidence(build_evidence_query(case)).record
     assert [one.year for one in judged.honours] == [2022, 2021]
     assert [one.id for one in judged.initiatives] == ["sk-1"]
     assert records.list_nominee_namesakes(case) == []
     with pytest.raises(RecordNotMovable):
-        records.carry("thuy", NEXT, STANDING, "again", NOW)
+        records.carry("thuy", NEXT, STANDING_OFFICER, "again", NOW)
 
-    records.part("thuy-2", "Hai người khác nhau", STANDING, "p", NOW)
+    records.part("thuy-2", "Hai người khác nhau", STANDING_OFFICER, "p", NOW)
     assert records.record("thuy-2").honours == ()
     assert len(records.record("thuy").honours) == 2
 
@@ -69,7 +69,7 @@ def test_titles_of_its_people_count_for_the_unit(database):
     for who in ("thuy", "hanh"):
         person(database, UNIT, who, subject_name=who)
         confirm(database, who, UNIT)
-    database.subject_records.strike("hanh", "hanh-1", "Nhầm năm", STANDING, "s", NOW)
+    database.subject_records.strike("hanh", "hanh-1", "Nhầm năm", STANDING_OFFICER, "s", NOW)
     held = database.subject_records.record(UNIT).member_honours
     assert held == (MemberHonours(2021, TITLE, 2), MemberHonours(2022, TITLE, 1))
     assert database.subject_records.record("thuy").member_honours == ()
@@ -78,7 +78,7 @@ def test_titles_of_its_people_count_for_the_unit(database):
 def test_the_record_is_there_before_the_new_unit_nominates(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
-    database.subject_records.carry("thuy", NEXT, STANDING, "k", NOW)
+    database.subject_records.carry("thuy", NEXT, STANDING_OFFICER, "k", NOW)
     _, there = database.subject_records.subjects_of(NEXT)
     assert (there.name, there.earlier_id) == ("Vũ Thị Thuỷ", "thuy")
     assert len(database.subject_records.record(there.id).honours) == 2
@@ -87,7 +87,7 @@ def test_the_record_is_there_before_the_new_unit_nominates(database):
 def test_one_collective_put_forward_by_two_bodies_is_seen(database):
     def centre(unit: str, name: str, **more: Any) -> Nomination:
         named = {"subject_id": f"{unit}-tt", "subject_name": name, "id": f"n-{unit}", **more}
-        return store(database, NominationStage.IN_APPRAISAL, unit, **named)
+        return store_nomination(database, NominationStage.IN_APPRAISAL, unit, **named)
 
     first = centre(UNIT, "Trung tâm Ứng dụng khoa học – công nghệ")
     second = centre(NEXT, "Trung tâm ứng dụng Khoa học - Công nghệ")

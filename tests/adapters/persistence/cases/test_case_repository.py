@@ -17,7 +17,7 @@ from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_re
 
 
 def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
-    step = samples.proposed()
+    step = samples.build_proposal_step()
     full = samples.altered(
         step,
         reason="Lý do",
@@ -37,7 +37,7 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
 
 
 def test_a_nomination_delivered_twice_is_recorded_once(database):
-    step = samples.proposed()
+    step = samples.build_proposal_step()
     first = database.cases.record_nomination(step)
     assert database.cases.record_nomination(step) == first
     assert len(database.case_queries.list_chain_entries(step.state.chain)) == 1
@@ -54,7 +54,7 @@ def test_a_key_used_for_another_act_is_refused(database):
 def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
     case = samples.propose(database)
     with pytest.raises(StaleRevision):
-        database.cases.record_nomination(samples.proposed(key="k2"))
+        database.cases.record_nomination(samples.build_proposal_step(key="k2"))
     assert len(database.case_queries.list_chain_entries(case.chain)) == 1
 
 
@@ -120,7 +120,7 @@ def test_questions_about_what_is_not_there(database):
 
 
 def test_nominations_are_returned_in_the_order_requested(database):
-    steps = [samples.proposed(unit_id) for unit_id in ("a", "b", "c")]
+    steps = [samples.build_proposal_step(unit_id) for unit_id in ("a", "b", "c")]
     for step in steps:
         database.cases.record_nomination(step)
     ids = [step.state.id for step in steps]

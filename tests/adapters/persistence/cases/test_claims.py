@@ -24,7 +24,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, apply_request, build_act
+from tests.adapters.persistence.samples import NOW, SIGNER, STANDING_OFFICER, apply_request, build_act
 from tests.factories.databases import drop_messages
 
 
@@ -39,7 +39,7 @@ def _list_waiting_acts(database: Database, case: Nomination) -> list[tuple[str, 
 
 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
-    early = samples.store(database, NominationStage.IN_APPRAISAL)
+    early = samples.store_nomination(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
         database.cases.record_sitting(samples.convened((early,)))
     with pytest.raises(Unknown):
@@ -48,7 +48,7 @@ def test_an_agenda_lists_only_nominations_that_await_the_council(database):
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     receipt = database.cases.record_sitting(samples.convened((item,)))
     with pytest.raises(NominationNotReady):
         database.cases.record_sitting(samples.convened((item,), "s-2"))
@@ -56,10 +56,10 @@ def test_a_second_agenda_cannot_list_what_the_first_has(database):
 
 
 def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.cases.record_sitting(step)
-    called_off = apply_request(step.state, Cancel(STANDING, "Bận"), "cancel")
+    called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
         database.cases.record_sitting(samples.convened((item,), "s-2"))
@@ -69,11 +69,11 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
 
 
 def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.cases.record_sitting(step)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
-    called_off = apply_request(step.state, Cancel(STANDING, "Bận"), "cancel")
+    called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.cases.record_sitting(samples.convened((listed,), "s-2"))
@@ -82,20 +82,20 @@ def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(databa
 
 
 def test_a_draft_sent_back_frees_its_nominations(database):
-    item = samples.store(database, NominationStage.AWAITING_DECISION)
-    step = samples.drafted((item,))
+    item = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    step = samples.build_draft_step((item,))
     database.cases.record_decision(step)
     with pytest.raises(NominationNotReady):
-        database.cases.record_decision(samples.drafted((item,), "d-2"))
+        database.cases.record_decision(samples.build_draft_step((item,), "d-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION)
     returned = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(returned)
     free = _apply_signal(database, listed, NominationAct.SEND_BACK)
-    database.cases.record_decision(samples.drafted((free,), "d-2"))
+    database.cases.record_decision(samples.build_draft_step((free,), "d-2"))
 
 
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.convened((item,)))
     unit, listed = samples.build_officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     gone = samples.move(database, listed, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
@@ -106,7 +106,7 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
-NO_FAULT = CloseHold(STANDING, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
+NO_FAULT = CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
 
 
 def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
@@ -119,8 +119,8 @@ def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nom
 
 
 def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    held = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"))
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
+    held = _after(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):
         database.cases.record_sitting(samples.convened((held,)))
     database.cases.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
@@ -128,31 +128,31 @@ def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
 
 def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database):
     """It declines the first draft, so no signal from that draft will free it."""
-    item = samples.store(database, NominationStage.AWAITING_DECISION)
-    database.cases.record_decision(samples.drafted((item,)))
+    item = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    database.cases.record_decision(samples.build_draft_step((item,)))
     drop_messages(database)
-    free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
-    database.cases.record_decision(samples.drafted((free,), "d-2"))
+    free = _after(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
+    database.cases.record_decision(samples.build_draft_step((free,), "d-2"))
     assert _list_waiting_acts(database, item) == [("decision:d-2", NominationAct.PLACE_ON_DECISION)]
 
 
 def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.convened((item,)))
     drop_messages(database)
     unit = samples.build_officer(item.unit_id)
-    again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
+    again = ReturnForSupplement(STANDING_OFFICER, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING_OFFICER)
     ready = _after(database, item, *again)
     database.cases.record_sitting(samples.convened((ready,), "s-2"))
     assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
 def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):
-    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.convened((item,)))
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
-    undo = apply_request(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
+    undo = apply_request(replace(item, last_act=passed), TakeBack(STANDING_OFFICER, before=before), "undo")
     with pytest.raises(StaleRevision):
         database.cases.record_nomination(undo)
     drop_messages(database)

@@ -27,9 +27,9 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, apply_request
-from tests.support.people import person
+from tests.support.people import build_person
 
-CLERK = person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+CLERK = build_person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
 WHY = "Quyết định tiêu hủy số 12"
 NAME = "Hoàng Thị Xuyến"
 
@@ -66,7 +66,7 @@ def test_it_is_retained_while_the_rules_or_somebody_needs_it():
 def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
     case = replace(samples.at_stage(NominationStage.AWARDED).state, decision_id="qd")
     contested = apply_request(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
-    chair = person("chu-tich", (Role.CHAIRMAN, case.province_id))
+    chair = build_person("chu-tich", (Role.CHAIRMAN, case.province_id))
     upheld, dismissed = (
         apply_request(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False)
     )
@@ -91,7 +91,7 @@ def test_a_mistyped_date_of_a_decision_does_not_shorten_retention():
 
 @pytest.mark.parametrize("change", ["reason = ''", "salt = ''", "reason = 'khác', salt = ''"])
 def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
-    database.cases.record_nomination(samples.proposed())
+    database.cases.record_nomination(samples.build_proposal_step())
     with pytest.raises(DatabaseError, match="append-only"):
         run_sql(database, f"UPDATE audit_entries SET {change}")
 
@@ -118,7 +118,9 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
 
 def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
     person = {"subject_id": subject_id, "subject_name": NAME, "subject_kind": SubjectKind.INDIVIDUAL}
-    return samples.store(database, NominationStage.REFUSED, unit_id, id=f"n-{subject_id}", year=year, **person)
+    return samples.store_nomination(
+        database, NominationStage.REFUSED, unit_id, id=f"n-{subject_id}", year=year, **person
+    )
 
 
 def destroy(database, case):

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from tests.adapters.persistence.cases.scored_rounds import self_scored, with_table
-from tests.adapters.persistence.samples import NOW, PAPER, add_to_now, proposed
+from tests.adapters.persistence.cases.scored_rounds import open_round_with_table, submit_self_sheet
+from tests.adapters.persistence.samples import NOW, PAPER, add_to_now, build_proposal_step
 from tests.factories.sheets import PROOF
 
 
@@ -28,12 +28,12 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
         == handed_in.count_unused_bytes("chu-tich", NOW)
         == 0
     )
-    database.cases.record_nomination(proposed())
+    database.cases.record_nomination(build_proposal_step())
     assert handed_in.count_unused_bytes("so-y-te", NOW) == 5
 
 
 def test_a_case_that_names_a_file_is_found_by_it(database):
-    one, other = proposed(), proposed("so-y-te")
+    one, other = build_proposal_step(), build_proposal_step("so-y-te")
     for step in (one, other, one):
         database.cases.record_nomination(step)
     chains = (one.state.chain, other.state.chain)
@@ -42,7 +42,7 @@ def test_a_case_that_names_a_file_is_found_by_it(database):
 
 
 def test_a_score_sheet_names_its_evidence_for_the_round(database):
-    round_ = with_table(database)
-    filled = self_scored(round_)
+    round_ = open_round_with_table(database)
+    filled = submit_self_sheet(round_)
     database.cases.record_round(filled, filled.sheets)
     assert database.uploads.list_referring_chains(PROOF.sha256) == (round_.chain,)

@@ -29,7 +29,7 @@ from tests.adapters.persistence.samples import (
     LONG_AGO,
     NOW,
     SIGNER,
-    STANDING,
+    STANDING_OFFICER,
     add_to_now,
     apply_request,
 )
@@ -37,7 +37,7 @@ from tests.adapters.persistence.signing_walk import to_be_signed
 
 
 def _ready(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[Nomination, ...]:
-    return tuple(samples.store(database, stage, unit_id) for unit_id in unit_ids)
+    return tuple(samples.store_nomination(database, stage, unit_id) for unit_id in unit_ids)
 
 
 def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
@@ -45,7 +45,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     step = samples.convened(items)
     first = database.cases.record_sitting(step)
     assert database.cases.record_sitting(step) == first
-    moved = apply_request(step.state, Postpone(STANDING, add_to_now(days=9), "Bão"), "move")
+    moved = apply_request(step.state, Postpone(STANDING_OFFICER, add_to_now(days=9), "Bão"), "move")
     opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, add_to_now(hours=1), "Đồng ý")
     full = samples.altered(
         moved,
@@ -90,7 +90,7 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
 
 def test_a_decision_is_stored_with_its_recipients(database):
     items = _ready(database, NominationStage.AWAITING_DECISION, "a", "b")
-    step = samples.drafted(items)
+    step = samples.build_draft_step(items)
     recorded = database.cases.record_decision(step)
     assert database.cases.record_decision(step) == recorded
     assert recorded.decision == step.state
@@ -102,7 +102,7 @@ def test_a_decision_is_stored_with_its_recipients(database):
 
 def _signing(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
     (item,) = _ready(database, NominationStage.AWAITING_DECISION, f"unit-{number}")
-    draft = samples.drafted((item,), f"d-{number}")
+    draft = samples.build_draft_step((item,), f"d-{number}")
     return to_be_signed(database, draft, at)
 
 

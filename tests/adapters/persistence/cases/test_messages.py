@@ -33,7 +33,7 @@ class Bloc:
         self.leader = self.records.get_bloc_year("vhxh", 2023).leader_unit_id
         self.adopted = there.scored(there.round("vhxh", 2023, self.leader), self.leader)
         self.units = [line.unit_id for line in self.adopted.scores]
-        self.ids = [there.proposed(self.adopted, unit, MERIT).id for unit in self.units[:3]]
+        self.ids = [there.record_proposal(self.adopted, unit, MERIT).id for unit in self.units[:3]]
 
     @property
     def cases(self):
@@ -63,7 +63,7 @@ class Bloc:
         self.take_all(round_ := self.open_ballot())
         self.there.voted(round_, self.units)
         self.take_all(round_ := self.there.counted(round_))
-        self.take_all(self.there.done(round_, ReportRound(self.there.actor(self.leader), (MINUTES,))))
+        self.take_all(self.there.record_request(round_, ReportRound(self.there.actor(self.leader), (MINUTES,))))
         return [self.there.appraise(one) for one in self.cases]
 
     def withdraw(self, case, key="withdrawal"):
@@ -81,12 +81,12 @@ def test_the_progress_of_a_list_is_the_number_of_its_messages_that_were_taken(bl
     there, cases = bloc.there, bloc.bring_to_council()
     sitting, secretary = there.sitting("s-1", cases[:1]), there.actor("thu-ky")
     assert bloc.take_all(sitting) == [(0, 1), (1, 1)]
-    before = there.done(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
+    before = there.record_request(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
     assert bloc.take_all(before) == [(0, 1), (1, 1)]
-    added = there.done(before, AddItems(secretary, tuple(bloc.ids[1:]), tuple(cases[1:])))
+    added = there.record_request(before, AddItems(secretary, tuple(bloc.ids[1:]), tuple(cases[1:])))
     assert [bloc.messages.count_awaited("", [one]) for one in bloc.ids] == [0, 2, 2]
     assert bloc.take_all(added) == [(1, 3), (2, 3), (3, 3)]
-    undone = there.done(added, TakeBackSittingAct(secretary, before=before))
+    undone = there.record_request(added, TakeBackSittingAct(secretary, before=before))
     assert bloc.take_all(undone) == [(1, 3), (1, 2), (1, 1)]
     assert [one.stage for one in bloc.cases] == ["in_council", "awaiting_council", "awaiting_council"]
     assert read_column(there.database, "SELECT id FROM messages") == []
@@ -94,7 +94,7 @@ def test_the_progress_of_a_list_is_the_number_of_its_messages_that_were_taken(bl
 
 def test_no_act_overtakes_a_message(bloc):
     round_ = bloc.open_ballot()
-    bloc.there.done(round_, TakeBackRoundAct(bloc.there.actor(bloc.leader), before=bloc.adopted))
+    bloc.there.record_request(round_, TakeBackRoundAct(bloc.there.actor(bloc.leader), before=bloc.adopted))
     placing, taking_off = bloc.messages.list_inbox(bloc.cases[0].chain)
     with pytest.raises(StaleRevision):
         bloc.withdraw(bloc.cases[0])
@@ -106,7 +106,9 @@ def test_no_act_overtakes_a_message(bloc):
 
 
 def test_no_ballot_opens_while_a_nomination_has_yet_to_hear_of_the_last(bloc):
-    undone = bloc.there.done(bloc.open_ballot(), TakeBackRoundAct(bloc.there.actor(bloc.leader), before=bloc.adopted))
+    undone = bloc.there.record_request(
+        bloc.open_ballot(), TakeBackRoundAct(bloc.there.actor(bloc.leader), before=bloc.adopted)
+    )
     with pytest.raises(Unsettled):
         bloc.open_ballot()
     bloc.take_all(undone)

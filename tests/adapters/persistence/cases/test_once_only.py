@@ -7,7 +7,7 @@ from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
-from tests.adapters.persistence.samples import store
+from tests.adapters.persistence.samples import store_nomination
 from tests.factories.databases import set_up_province
 
 
@@ -16,7 +16,7 @@ def test_a_case_on_a_linked_record_is_seen_and_a_namesakes_is_not(sqlite_databas
     set_up_province(sqlite_database)
     person = {"subject_kind": SubjectKind.INDIVIDUAL, "subject_name": "Lê Thị Hạnh", "is_once_only": True}
     stage = NominationStage.IN_APPRAISAL
-    case, _ = [store(sqlite_database, stage, id=f"n-{one}", subject_id=one, **person) for one in "ab"]
+    case, _ = [store_nomination(sqlite_database, stage, id=f"n-{one}", subject_id=one, **person) for one in "ab"]
     question = build_evidence_query(case)
     assert sqlite_database.subject_records.evidence(question).parallel_stages == ()
     with sqlite_database.engine.begin() as connection:

@@ -17,7 +17,7 @@ from suyton.domain.ballot.published import CAST_TAG, PublishedCount, verify_publ
 from suyton.domain.errors import AlreadyVoted, BallotClosed
 from suyton.domain.rules.terms import Ratio
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import NOW, build_officer
 
 pytestmark = pytest.mark.exhaustive
@@ -89,7 +89,7 @@ def raced(services: tuple[Database, Database]) -> Race:
     # Both databases serve those who wait about in the order they came: the closing comes amid.
     middle = len(sending) // 2
     sending.insert(middle, partial(close, services[0]))
-    _, errors = race(sending)
+    _, errors = run_concurrently(sending)
     assert errors == []
     return outcomes
 

@@ -12,7 +12,7 @@ from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, build_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
@@ -21,8 +21,8 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 
 
 def test_of_two_writers_at_one_revision_one_wins(database):
-    steps = [samples.proposed(key=f"k{n}") for n in range(2)]
-    done, errors = race([partial(database.cases.record_nomination, step) for step in steps])
+    steps = [samples.build_proposal_step(key=f"k{n}") for n in range(2)]
+    done, errors = run_concurrently([partial(database.cases.record_nomination, step) for step in steps])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision]
     assert list(database.case_queries.find_broken_audit_links()) == []
@@ -32,7 +32,7 @@ def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
     acts = (build_act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
     returns = [nomination.apply_nomination_act(case, NominationAct.RETURN, one) for one in acts]
-    done, errors = race([partial(database.cases.record_nomination, one) for one in returns])
+    done, errors = run_concurrently([partial(database.cases.record_nomination, one) for one in returns])
     assert len(done) == 1
     assert [type(error) for error in errors] == [StaleRevision] * 5
     assert len(database.case_queries.list_chain_entries(case.chain)) == 2
@@ -46,15 +46,15 @@ def test_two_services_on_one_database_write_in_turn(database, database_url):
             partial(services[place % 2].box.cast, BALLOT.id, build_officer(voter.id), YES, voter.id, NOW)
             for place, voter in enumerate(BALLOT.roll)
         ]
-        done, errors = race(casts)
+        done, errors = run_concurrently(casts)
     assert errors == []
     assert sorted(receipt.sequence for receipt in done) == list(range(2, len(BALLOT.roll) + 2))
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
-    step = samples.proposed()
-    done, errors = race([partial(database.cases.record_nomination, step)] * 8)
+    step = samples.build_proposal_step()
+    done, errors = run_concurrently([partial(database.cases.record_nomination, step)] * 8)
     assert errors == []
     assert len(set(done)) == 1
     assert len(database.case_queries.list_chain_entries(step.state.chain)) == 1
@@ -63,7 +63,7 @@ def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
 def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
     database.ballot_box.open(BALLOT, "open", NOW)
     casts = [partial(database.ballot_box.cast, BALLOT.id, build_officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
-    done, errors = race(casts)
+    done, errors = run_concurrently(casts)
     assert len(done) == 1
     assert {type(error) for error in errors} == {AlreadyVoted}
     assert len(errors) == 49
@@ -74,7 +74,7 @@ def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
 def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
     database.ballot_box.open(BALLOT, "open", NOW)
     cast = partial(database.ballot_box.cast, BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    done, errors = race([cast] * 20)
+    done, errors = run_concurrently([cast] * 20)
     assert errors == []
     assert len(set(done)) == 1
     assert database.ballot_box.turnout(BALLOT.id).cast == 1
@@ -82,7 +82,7 @@ def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
 
 def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
     database.ballot_box.open(BALLOT, "open", NOW)
-    _, errors = race(
+    _, errors = run_concurrently(
         [
             partial(database.ballot_box.cast, BALLOT.id, build_officer(voter.id), YES, f"{voter.id}:k", NOW)
             for voter in BALLOT.roll
@@ -98,19 +98,19 @@ def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
     repository = database.cases
     request, listing, record = {
         "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, repository.record_sitting),
-        "decision": (NominationStage.AWAITING_DECISION, samples.drafted, repository.record_decision),
+        "decision": (NominationStage.AWAITING_DECISION, samples.build_draft_step, repository.record_decision),
     }[noun]
-    items = tuple(samples.store(database, request, unit_id) for unit_id in ("a", "b", "c"))
+    items = tuple(samples.store_nomination(database, request, unit_id) for unit_id in ("a", "b", "c"))
     # The two lists name them in opposite order, which is how two writers come to a deadlock.
     lists = listing(items, "first"), listing(items[::-1], "second")
-    done, errors = race([partial(record, step) for step in lists])
+    done, errors = run_concurrently([partial(record, step) for step in lists])
     assert len(done) == 1
     assert [type(error) for error in errors] == [NominationNotReady]
 
 
 def _signed(database: Database, place: int) -> Step[Decision]:
-    ready = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
-    draft = samples.drafted((ready,), f"d-{place}")
+    ready = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
+    draft = samples.build_draft_step((ready,), f"d-{place}")
     return to_be_numbered(database, draft)
 
 
@@ -131,7 +131,7 @@ def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
                 continue
         return numbers
 
-    done, errors = race([partial(number_some, thread) for thread in range(8)])
+    done, errors = run_concurrently([partial(number_some, thread) for thread in range(8)])
     assert errors == []
     numbers = [int(number.removesuffix("/QĐ-UBND")) for some in done for number in some]
     assert sorted(numbers) == list(range(1, 41))

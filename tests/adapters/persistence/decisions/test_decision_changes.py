@@ -14,17 +14,17 @@ from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING, apply_request
+from tests.adapters.persistence.racing import run_concurrently
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING_OFFICER, apply_request
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 
 def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision]:
     """A decision of this kind, signed, and the step that gives it its number."""
-    item = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
+    item = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
     draft = replace(samples.new_decision((item,), name), kind=kind)
-    return to_be_numbered(database, apply_request(draft, Draft(STANDING), f"{name}:draft"))
+    return to_be_numbered(database, apply_request(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
 
 
 @pytest.mark.slow
@@ -36,7 +36,7 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     def number_some(thread: int) -> list[str]:
         return [database.cases.record_decision(step).decision.number for step in numberings[thread::4]]
 
-    done, errors = race([partial(number_some, thread) for thread in range(4)])
+    done, errors = run_concurrently([partial(number_some, thread) for thread in range(4)])
     assert errors == []
     numbers = [number.split("/") for some in done for number in some]
     for symbol, count in (("QĐ-UBND", 16), ("TTr-UBND", 8)):
@@ -54,7 +54,7 @@ def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str
         explanation="Kết luận",
         ground=CancellationGround.FORGED_EVIDENCE,
     )
-    return to_be_numbered(database, apply_request(draft, Draft(STANDING), f"{name}:draft"))
+    return to_be_numbered(database, apply_request(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
 
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
@@ -69,7 +69,7 @@ def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
         except AlreadyCancelled:
             return ""
 
-    done, errors = race([partial(number, step) for step in numberings])
+    done, errors = run_concurrently([partial(number, step) for step in numberings])
     assert errors == []
     assert sorted(done) == ["", "", "", "01/QĐ-UBND"], "one is numbered, and no number is lost"
     with pytest.raises(AlreadyCancelled):
@@ -106,7 +106,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     record = database.cases.record_decision
     numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
     blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
-    late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
+    late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING_OFFICER), "late")).decision
 
     def awaited():
         return {task.act for task in database.case_queries.list_case_tasks(late.chain)}
@@ -141,6 +141,6 @@ def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
 
 
 def test_no_change_is_drafted_that_a_destroyed_dossier_could_not_record(database):
-    samples.store(database, NominationStage.AWARDED, destroyed_at=samples.NOW)
+    samples.store_nomination(database, NominationStage.AWARDED, destroyed_at=samples.NOW)
     with pytest.raises(DossierDestroyed):
         _cancelling(database, "c-1", DecisionKind.CANCEL)

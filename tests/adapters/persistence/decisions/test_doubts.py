@@ -100,7 +100,7 @@ def test_namesakes_who_are_clearly_two_people_raise_no_doubt(office, first, seco
 
 def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(office):
     first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT)
-    office.done(first, Withdraw(office.actor(first.unit_id), "Trùng"))
+    office.record_request(first, Withdraw(office.actor(first.unit_id), "Trùng"))
     assert not needs_remark_on_namesake(office, second)
 
 
@@ -144,7 +144,7 @@ def test_an_imported_award_with_part_of_a_once_only_awards_name_is_shown(office)
 
 def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(office):
     refused = office.propose("a", "flood")
-    office.done(refused, Refuse(office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION))
+    office.record_request(refused, Refuse(office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION))
     assert list_codes(office, office.propose("a", "fire")) == ["repeat.refused"]
 
 
@@ -158,21 +158,21 @@ def test_a_hold_on_one_case_is_shown_on_the_persons_others(office):
     held, case = office.propose("a", "flood", kind=CommendationKind.MOVEMENT), office.passed("b", "fire")
     office.join("a", "b")
     officer = office.actor("so-noi-vu")
-    held = office.done(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
+    held = office.record_request(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
     assert list_codes(office, case) == ["hold.other_case"]
-    held = office.done(held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm"))
+    held = office.record_request(held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm"))
     assert list_codes(office, case) == []
-    held = office.done(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
-    held = office.done(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
-    office.done(held, Withdraw(office.actor(held.unit_id), "Rút"))
+    held = office.record_request(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
+    held = office.record_request(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
+    office.record_request(held, Withdraw(office.actor(held.unit_id), "Rút"))
     assert list_codes(office, replace(case, year=office.now.year + 2)) == []
     assert "hold.fault" in read_unmet(office, office.awarded(case, 1))
 
 
 def test_a_hold_whose_case_was_withdrawn_is_not_called_open(office):
     held = office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
-    held = office.done(held, OpenHold(office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
-    office.done(held, Withdraw(office.actor(held.unit_id), "Rút"))
+    held = office.record_request(held, OpenHold(office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
+    office.record_request(held, Withdraw(office.actor(held.unit_id), "Rút"))
     assert list_codes(office, office.propose("a", "fire")) == ["hold.ended"]
 
 
@@ -258,7 +258,7 @@ def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(of
     twice = office.passed("a", "flood"), office.passed("b", "flood", unit_id=OTHER_UNIT)
     held, beside_hold = (office.passed("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm"))
     disciplined, later = (office.passed(one, subject_name=f"Hà Văn {one.upper()}") for one in "de")
-    office.done(held, OpenHold(office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra"))
+    office.record_request(held, OpenHold(office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra"))
     office.declare("d", Discipline("warning", date(YEAR, 1, 1)))
     with as_released():
         for number, case in enumerate((*twice, beside_hold, disciplined, later), 1):

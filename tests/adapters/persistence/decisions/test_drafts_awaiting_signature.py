@@ -9,7 +9,7 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, add_to_now
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING_OFFICER, add_to_now
 from tests.support.papers.plain_papers import bind_plain, bound_to
 from tests.support.people import ADMINISTRATOR
 
@@ -23,8 +23,8 @@ def lay_draft(database: Database) -> None:
     (office,) = SIGNER.appointments
     database.accounts.add_appointment(SIGNER.account_id, office)
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
-    listed = samples.store(database, NominationStage.AWAITING_DECISION, "u1")
-    database.cases.record_decision(samples.drafted((listed,)))
+    listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, "u1")
+    database.cases.record_decision(samples.build_draft_step((listed,)))
 
 
 def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
@@ -39,7 +39,7 @@ def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     for _ in range(2):
         database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=2))
     assert sorted(waits_for(database)) == [reassign, sign]
-    (notice,) = database.case_queries.list_notices(STANDING, add_to_now(hours=3)).items
+    (notice,) = database.case_queries.list_notices(STANDING_OFFICER, add_to_now(hours=3)).items
     assert (notice.code, notice.subject) == ("signer_unable", "decision:d-1")
 
     again = replace(ASSIGNMENT, id="a2", valid_from=add_to_now(hours=3))

@@ -32,7 +32,7 @@ from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.wording import Wording
 from tests.adapters.persistence.decisions.findings import FIGHTER, OTHER_NAME, PRAISE, list_codes, read_unmet
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import YEAR, PeopleOffice
@@ -107,7 +107,7 @@ def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(off
     cancellation = office.cancel(office.awarded(first, 1), 2)
     office.awarded(second, 3)
     with pytest.raises(AwardHeldOnce):
-        office.done(cancellation, AnnulEntry(office.actor("pho-chu-tich"), "Nhập nhầm"))
+        office.record_request(cancellation, AnnulEntry(office.actor("pho-chu-tich"), "Nhập nhầm"))
 
 
 def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(office):
@@ -123,7 +123,7 @@ def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(offic
 def test_a_units_award_to_somebody_under_discipline_is_noted(office):
     case = office.propose("a", award_id=PRAISE)
     office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
-    case = office.done(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
+    case = office.record_request(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
     assert "discipline_period.not_eligible" in read_unmet(office, case)
 
 
@@ -194,11 +194,11 @@ def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(office):
     office.join("a", "b")
     lower = office.signed(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
     with pytest.raises(NotNow, match="other_title_not_issued"):
-        office.done(lower, Number(office.actor("van-thu")))
-    numbered = office.done(higher, Number(office.actor("van-thu")))
+        office.record_request(lower, Number(office.actor("van-thu")))
+    numbered = office.record_request(higher, Number(office.actor("van-thu")))
     numbered = office.record_and_reload(record_numbered_paper(numbered, FILE, office.act(SYSTEM_ACTOR)))
     office.record_and_reload(office.build_issue(numbered))
-    assert office.done(lower, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+    assert office.record_request(lower, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
 
 
 def test_two_titles_are_not_each_reduced_for_the_other(office):
@@ -294,7 +294,7 @@ def test_an_import_that_takes_the_last_place_stops_signature_and_number(office):
     with pytest.raises(AllowanceUsedUp):
         office.signed(draft)
     with pytest.raises(AllowanceUsedUp):
-        office.done(signed, Number(office.actor("van-thu")))
+        office.record_request(signed, Number(office.actor("van-thu")))
 
 
 def test_a_granted_award_keeps_its_place_although_a_draft_took_one_before_it(office):
@@ -335,7 +335,7 @@ def postgres_office(postgres_url):
 
 def race_to_issue(office, numbered):
     record = office.database.cases.record_decision
-    issued, refusals = race([partial(record, office.build_issue(one)) for one in numbered])
+    issued, refusals = run_concurrently([partial(record, office.build_issue(one)) for one in numbered])
     return len(issued), [type(one) for one in refusals]
 
 
@@ -365,7 +365,7 @@ def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeed
     for duplicate_id in "bcd":
         office.join("a", duplicate_id)
     acts = [office.act(office.actor("so-noi-vu")) for _ in cases]
-    passed, refusals = race(
+    passed, refusals = run_concurrently(
         [partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)]
     )
     assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)
@@ -382,16 +382,16 @@ def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(offi
     office.record_and_reload(office.build_issue(higher))
     office.now += timedelta(days=3)
     with pytest.raises(NotNow, match="other_title_not_issued") as refusal:
-        office.done(lower, Number(office.actor("van-thu")))
+        office.record_request(lower, Number(office.actor("van-thu")))
     assert "has another date" in describe(refusal)
 
 
 def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(office):
     letter, unit = office.propose("a", "flood", award_id=PRAISE), office.actor("so-y-te")
     signed = office.signed(office.drafted(office.passed("a", "flood")))
-    letter = office.done(letter, RecordUnitDecision(unit, "7/QĐ-SYT", date(YEAR, 12, 1)))
+    letter = office.record_request(letter, RecordUnitDecision(unit, "7/QĐ-SYT", date(YEAR, 12, 1)))
     with pytest.raises(AwardRepeated) as refusal:
-        office.done(signed, Number(office.actor("van-thu")))
+        office.record_request(signed, Number(office.actor("van-thu")))
     assert "undo its entry" in describe(refusal)
-    office.done(letter, TakeBack(unit, "", office.database.cases.nomination_before(letter)))
-    assert office.done(signed, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+    office.record_request(letter, TakeBack(unit, "", office.database.cases.nomination_before(letter)))
+    assert office.record_request(signed, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED

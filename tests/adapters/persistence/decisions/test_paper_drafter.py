@@ -13,16 +13,16 @@ from suyton.domain.errors import DayBeforeDraft, DomainError, DrafterCannotIssue
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING_OFFICER
 
 SCAN = replace(PAPER, sha256="ef" * 32)
 
 
 def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    listed = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = database.cases.record_decision(samples.drafted((listed,))).decision
-    drafter = samples.build_actor(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
+    listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    draft = database.cases.record_decision(samples.build_draft_step((listed,))).decision
+    drafter = samples.build_actor(STANDING_OFFICER.account_id, (Role.RECORDS_CLERK, "bac-kan"))
     entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
 
     def refusal() -> str:
@@ -45,7 +45,7 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     record = database.cases.record_decision
     both = samples.build_actor(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
-    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     submitted = record(samples.apply_request(samples.new_decision((listed,)), Draft(both), "draft")).decision
     ready = record(samples.prepared(submitted)).decision
 
@@ -61,20 +61,20 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
 
     reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
     moved = record(samples.apply_request(ready, reassignment, "away")).decision
-    back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
+    back = Reassign(STANDING_OFFICER, SIGNER.account_id, "Đi vắng", SIGNER.name)
     assert refused(samples.apply_request(moved, back, "back")) == "drafter_cannot_sign"
 
 
 def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     record, later = database.cases.record_decision, NOW + timedelta(days=1)
-    listed = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = record(samples.drafted((listed,))).decision
+    listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    draft = record(samples.build_draft_step((listed,))).decision
 
     def do(case, request, key):
         return record(samples.apply_request(case, request, key, later)).decision
 
-    changed = do(draft, WordMerit(STANDING, "Đã có thành tích khác"), "reword")
+    changed = do(draft, WordMerit(STANDING_OFFICER, "Đã có thành tích khác"), "reword")
     old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
     entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
     with pytest.raises(DayBeforeDraft) as refused:
@@ -91,10 +91,10 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
 @pytest.mark.parametrize(("absent", "refusal"), [(CLERK, "drafter_cannot_issue"), (SIGNER, "drafter_cannot_sign")])
 def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, refusal):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    listed = samples.store(database, NominationStage.AWAITING_DECISION)
-    held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING.appointments)
+    listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING_OFFICER.appointments)
     drafting = samples.apply_request(
-        samples.new_decision((listed,)), Draft(replace(STANDING, appointments=held)), "draft"
+        samples.new_decision((listed,)), Draft(replace(STANDING_OFFICER, appointments=held)), "draft"
     )
     draft = database.cases.record_decision(drafting).decision
     entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)

@@ -12,7 +12,7 @@ from tests.adapters.persistence import samples
 
 SIGNER = "pho-chu-tich"
 LISTED = [samples.at_stage(NominationStage.AWAITING_DECISION, unit).state for unit in ("u1", "u2")]
-DRAFT = samples.drafted(tuple(LISTED)).state
+DRAFT = samples.build_draft_step(tuple(LISTED)).state
 # The SHA-256 of three different renderings of the draft.
 FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64
 

@@ -7,7 +7,7 @@ import pytest
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding, SigningBatch
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import NOW, add_to_now
 
 
@@ -37,7 +37,7 @@ def test_the_same_confirmation_begins_one_batch_and_another_under_its_key_is_ref
 
 
 def test_of_many_who_begin_the_same_batch_at_once_one_runs_it(database):
-    begun, errors = race([lambda: database.signing_batches.begin_batch(make_batch())] * 8)
+    begun, errors = run_concurrently([lambda: database.signing_batches.begin_batch(make_batch())] * 8)
     assert (sorted(begun), errors) == ([False] * 7 + [True], [])
 
 

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.decisions.signing import NumberSeries, allocate
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import StaleRevision
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.support.not_run import needs_postgresql
 
 WANTED, THREADS = 10_000, 8
@@ -41,7 +41,7 @@ def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
             given.append(_give(services[thread % 2], f"d-{place}"))
         return given
 
-    done, errors = race([partial(take, thread) for thread in range(THREADS)])
+    done, errors = run_concurrently([partial(take, thread) for thread in range(THREADS)])
     assert errors == []
     for some in done:
         assert some == sorted(some), "whoever asks later gets a later number"

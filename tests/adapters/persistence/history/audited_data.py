@@ -11,7 +11,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR, BOUND
 from tests.adapters.persistence.organisation.own_rules import QUORUM, set_by
 from tests.adapters.persistence.records.samples import EXCELLENT
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING, build_officer
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, STANDING_OFFICER, build_officer
 from tests.fixtures.province import load_rule_packs
 
 UNIT = "ban-dan-toc"
@@ -21,27 +21,27 @@ BALLOT = samples.unit_ballot()
 def fill(database: Database) -> None:
     """Fill the database with something of each kind that the audit log covers."""
     bodies, unit = database.organisation, build_officer(UNIT)
-    bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING.account_id, "Sở Nội vụ", ""))
+    bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING_OFFICER.account_id, "Sở Nội vụ", ""))
     for unit_id in (UNIT, "so-y-te", "x"):
         bodies.save_unit(Unit(unit_id, unit_id))
     bodies.save_bloc(Bloc("vhxh", "Khối", "bac-kan"))
     bodies.save_bloc_year(BlocYear("vhxh", 2024, "", "", (UNIT, "so-y-te")))
-    database.units.set_bloc_leaders("vhxh", 2024, (UNIT, "so-y-te"), STANDING, "lead", NOW)
+    database.units.set_bloc_leaders("vhxh", 2024, (UNIT, "so-y-te"), STANDING_OFFICER, "lead", NOW)
     name = UnitName("Sở Dân tộc", date(2023, 12, 1), "12/NQ")
-    database.units.rename_unit(UNIT, name, STANDING, "name", NOW)
-    database.units.merge_or_dissolve("x", UnitEnding(date(2023, 12, 1), "7/NQ", UNIT), STANDING, "end", NOW)
-    database.cases.record_nomination(samples.proposed())
+    database.units.rename_unit(UNIT, name, STANDING_OFFICER, "name", NOW)
+    database.units.merge_or_dissolve("x", UnitEnding(date(2023, 12, 1), "7/NQ", UNIT), STANDING_OFFICER, "end", NOW)
+    database.cases.record_nomination(samples.build_proposal_step())
     round_ = samples.opened_round()
     database.cases.record_round(round_)
     database.cases.record_round(samples.scored(round_.state, "u1", "95.5", "score"))
-    reviewed = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
-    database.cases.record_decision(samples.drafted((reviewed,)))
+    reviewed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, "so-y-te")
+    database.cases.record_decision(samples.build_draft_step((reviewed,)))
     database.ballot_box.open(BALLOT, "open", NOW)
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
     database.ballot_box.cast(BALLOT.id, build_officer("u1"), yes, "cast", NOW)
     database.subject_records.declare(UNIT, "f1", EXCELLENT, None, unit, "fact", NOW)
-    database.subject_records.confirm(UNIT, "f1", STANDING, "confirm", NOW)
-    database.subject_records.close_year(UNIT, 2022, STANDING, "year", NOW)
+    database.subject_records.confirm(UNIT, "f1", STANDING_OFFICER, "confirm", NOW)
+    database.subject_records.close_year(UNIT, 2022, STANDING_OFFICER, "year", NOW)
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     set_by(database, QUORUM, "rule")
@@ -52,7 +52,7 @@ def fill(database: Database) -> None:
 def fill_accounts(database: Database) -> None:
     """Hoa is of the standing body, and Lan, a clerk, stands in for her."""
     day, rules = date(2023, 11, 3), load_rule_packs().packs()[-1]
-    posts = {"hoa": f"standing_officer/{STANDING.account_id}", "lan": "records_clerk/bac-kan"}
+    posts = {"hoa": f"standing_officer/{STANDING_OFFICER.account_id}", "lan": "records_clerk/bac-kan"}
     for name, office in posts.items():
         admit = AdmitPerson(ADMINISTRATOR, name, name.title(), office, day)
         database.people.apply_request(admit.build_new_account("bac-kan", NOW), admit, f"admit-{name}", NOW, rules)
@@ -60,7 +60,7 @@ def fill_accounts(database: Database) -> None:
     database.people.apply_request(database.people.get_person("hoa"), absence, "away", NOW, rules)
 
 
-def found(database: Database) -> list[str]:
+def list_broken_chains(database: Database) -> list[str]:
     return [link.chain for link in database.case_queries.find_broken_audit_links()]
 
 

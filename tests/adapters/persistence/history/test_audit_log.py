@@ -9,7 +9,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import build_act
-from tests.support.tampering import tamper
+from tests.support.tampering import tamper_with_database
 
 CHAIN = samples.new_nomination().chain
 
@@ -19,7 +19,7 @@ def with_three_entries(database: Database) -> Database:
     """A nomination that was proposed, returned and sent in again."""
     back = samples.send_back(database, samples.propose(database))
     samples.move(database, back, NominationAct.RESUBMIT, build_act("k3", samples.build_officer("ban-dan-toc")))
-    database.cases.record_nomination(samples.proposed("so-y-te"))
+    database.cases.record_nomination(samples.build_proposal_step("so-y-te"))
     return database
 
 
@@ -73,6 +73,6 @@ BROKEN = {
 
 @pytest.mark.parametrize(("statement", "place"), BROKEN.values(), ids=BROKEN)
 def test_tampering_is_found_at_its_place(with_three_entries, statement, place):
-    tamper(with_three_entries, statement, chain=CHAIN)
+    tamper_with_database(with_three_entries, statement, chain=CHAIN)
     found = list(with_three_entries.case_queries.find_broken_audit_links())
     assert [(link.chain, link.sequence) for link in found] == [(CHAIN, place)]

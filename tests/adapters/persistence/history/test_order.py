@@ -10,7 +10,7 @@ from sqlalchemy.exc import DatabaseError
 from suyton.adapters.persistence.database import Database
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 
 UNITS = [f"u{n}" for n in range(6)]
 
@@ -22,7 +22,7 @@ def _proposed_and_returned(database: Database, unit_id: str) -> None:
 def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     writing: list[Callable[[], object]] = [partial(_proposed_and_returned, database, unit) for unit in UNITS]
     reading: list[Callable[[], object]] = [database.audit_order.assign_and_get_last_position] * 3
-    _, errors = race([*writing, *reading])
+    _, errors = run_concurrently([*writing, *reading])
     assert errors == []
     assert database.audit_order.assign_and_get_last_position() == 2 * len(UNITS)
     placed = database.audit_order.list_entries_after(0, 100)

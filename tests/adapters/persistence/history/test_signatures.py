@@ -26,7 +26,7 @@ def write(database):
     """Append entries by the clerk to the chain of a decision whose signer is the vice-chairman."""
     case = samples.at_stage(NominationStage.AWAITING_DECISION)
     database.cases.record_nomination(case)
-    drafted = samples.drafted((case.state,))
+    drafted = samples.build_draft_step((case.state,))
     database.cases.record_decision(drafted)
     draft = drafted.state
 
@@ -41,7 +41,7 @@ def write(database):
     return append
 
 
-def signatures(database, **filters):
+def list_signature_statuses(database, **filters):
     found = database.case_queries.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
     return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
 
@@ -49,38 +49,38 @@ def signatures(database, **filters):
 @pytest.mark.parametrize("tag", [SIGNED_FILE_HANDED_IN, ISSUED_ON_PAPER])
 def test_an_entry_without_the_signers_id_is_found_by_the_decisions_signer(database, write, tag):
     write((tag, VICE))
-    assert signatures(database, signer_id="pho-chu-tich") == [("pho-chu-tich", "current")]
-    assert signatures(database, signer_id="van-thu") == []
+    assert list_signature_statuses(database, signer_id="pho-chu-tich") == [("pho-chu-tich", "current")]
+    assert list_signature_statuses(database, signer_id="van-thu") == []
 
 
 def test_a_signature_on_paper_is_found_by_the_signers_role_and_not_by_the_clerks(database, write):
     database.accounts.save_account(Account("pho-chu-tich", "pho-chu-tich", "Lê Thị Hạnh"), None)
     database.accounts.add_appointment("pho-chu-tich", Appointment(Role.VICE_CHAIRMAN, "bac-kan", NOW))
     write((ISSUED_ON_PAPER, VICE))
-    assert signatures(database, signatures=True, role="vice_chairman") == [("pho-chu-tich", "current")]
-    assert signatures(database, signatures=True, role="records_clerk") == []
+    assert list_signature_statuses(database, signatures=True, role="vice_chairman") == [("pho-chu-tich", "current")]
+    assert list_signature_statuses(database, signatures=True, role="records_clerk") == []
 
 
 def test_a_corrected_entry_without_the_id_is_not_given_the_present_signers(database, write):
     write((ISSUED_ON_PAPER, OTHER), (ENTRY_CORRECTED, VICE))
-    assert signatures(database) == [("", "corrected"), ("pho-chu-tich", "current")]
-    assert signatures(database, signatures=True) == [("pho-chu-tich", "current")]
+    assert list_signature_statuses(database) == [("", "corrected"), ("pho-chu-tich", "current")]
+    assert list_signature_statuses(database, signatures=True) == [("pho-chu-tich", "current")]
 
 
 def test_an_annulled_entry_is_no_signature_and_a_later_one_is(database, write):
     wrong = OTHER | {"signer_id": "chu-tich"}
     write((ISSUED_ON_PAPER, wrong), (ENTRY_CORRECTED, wrong), (ENTRY_ANNULLED, {}))
-    assert signatures(database, signatures=True) == []
+    assert list_signature_statuses(database, signatures=True) == []
     write((ISSUED_ON_PAPER, VICE | {"signer_id": "pho-chu-tich"}))
-    assert signatures(database) == [("chu-tich", "annulled")] * 2 + [("pho-chu-tich", "current")]
-    assert signatures(database, signer_id="chu-tich") == []
+    assert list_signature_statuses(database) == [("chu-tich", "annulled")] * 2 + [("pho-chu-tich", "current")]
+    assert list_signature_statuses(database, signer_id="chu-tich") == []
 
 
 def test_a_paper_counts_on_its_own_date(database, write):
     write((ISSUED_ON_PAPER, VICE | {"dated_on": "2023-10-31"}))
     november = datetime(2023, 11, 1, tzinfo=HANOI)
-    assert signatures(database, signatures=True, since=november) == []
-    assert signatures(database, signatures=True, since=november - timedelta(days=1), before=november)
+    assert list_signature_statuses(database, signatures=True, since=november) == []
+    assert list_signature_statuses(database, signatures=True, since=november - timedelta(days=1), before=november)
 
 
 def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):

@@ -13,10 +13,10 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.decisions.bound_certificates import OWN
-from tests.adapters.persistence.history.audited_data import BALLOT, UNIT, fill, found
+from tests.adapters.persistence.history.audited_data import BALLOT, UNIT, fill, list_broken_chains
 from tests.adapters.persistence.plain_sql import read_column
 from tests.adapters.persistence.samples import NOW, build_officer
-from tests.support.tampering import copy_of, put_back, tamper
+from tests.support.tampering import copy_of, put_back, tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
@@ -26,7 +26,7 @@ NOMINATION = samples.new_nomination().chain
 @pytest.fixture
 def populated(database: Database) -> Database:
     fill(database)
-    assert found(database) == []
+    assert list_broken_chains(database) == []
     return database
 
 
@@ -75,26 +75,26 @@ CHANGED = {
 
 @pytest.mark.parametrize("statement", CHANGED)
 def test_a_row_that_was_changed_without_an_audit_entry_is_found(populated, statement):
-    tamper(populated, statement)
-    assert found(populated) == [CHANGED[statement]]
+    tamper_with_database(populated, statement)
+    assert list_broken_chains(populated) == [CHANGED[statement]]
 
 
 def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(populated):
-    samples.send_back(populated, samples.proposed().state)
-    assert found(populated) == []
-    tamper(populated, rewritten("states_before", "in_bloc", "awarded"))
-    assert found(populated) == [NOMINATION]
+    samples.send_back(populated, samples.build_proposal_step().state)
+    assert list_broken_chains(populated) == []
+    tamper_with_database(populated, rewritten("states_before", "in_bloc", "awarded"))
+    assert list_broken_chains(populated) == [NOMINATION]
 
 
 def test_what_has_no_chain_any_more_is_known_by_its_subject(populated):
     chains = {hashed.entry.chain for hashed in populated.case_queries.list_audit_entries(HistoryFilter()).items}
-    tamper(populated, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
-    assert set(found(populated)) == chains - {"bloc:vhxh", "account:lan"}
+    tamper_with_database(populated, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
+    assert set(list_broken_chains(populated)) == chains - {"bloc:vhxh", "account:lan"}
 
 
 def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(populated):
-    samples.send_back(populated, samples.proposed().state)
-    tamper(
+    samples.send_back(populated, samples.build_proposal_step().state)
+    tamper_with_database(
         populated,
         "DELETE FROM audit_entries WHERE chain = :chain AND sequence = 2",
         "UPDATE audit_chains SET length = 1, hash = (SELECT hash FROM audit_entries "
@@ -102,26 +102,26 @@ def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(populate
         f"UPDATE nominations SET revision = 1, drawn_revision = 1{ONE}",
         chain=NOMINATION,
     )
-    assert found(populated) == [NOMINATION]
+    assert list_broken_chains(populated) == [NOMINATION]
 
 
 def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(populated):
     before = copy_of(populated)
-    samples.send_back(populated, samples.proposed().state)
+    samples.send_back(populated, samples.build_proposal_step().state)
     populated.marks.record_verified_chain_heads()
     put_back(populated, before, but="audit_marks")
-    assert found(populated) == [NOMINATION]
+    assert list_broken_chains(populated) == [NOMINATION]
 
 
 def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(populated):
     first, old = populated.marks.record_verified_chain_heads(), copy_of(populated)
-    samples.send_back(populated, samples.proposed().state)
+    samples.send_back(populated, samples.build_proposal_step().state)
     second = populated.marks.record_verified_chain_heads()
     assert populated.marks.record_verified_chain_heads() == second
     assert populated.marks.old_chain_heads_match_hash(first)
     assert populated.marks.old_chain_heads_match_hash(second)
     put_back(populated, old)
-    assert found(populated) == []
+    assert list_broken_chains(populated) == []
     assert populated.marks.old_chain_heads_match_hash(first)
     assert not populated.marks.old_chain_heads_match_hash(second)
 
@@ -159,7 +159,7 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
 def test_entries_from_before_there_were_hashes_still_verify(populated, monkeypatch):
     monkeypatch.setattr(case_writer, "hash_case_state", lambda *_: "")
     case = samples.propose(populated, "so-tu-phap")
-    assert found(populated) == []
+    assert list_broken_chains(populated) == []
     monkeypatch.undo()
     samples.send_back(populated, case)
-    assert found(populated) == []
+    assert list_broken_chains(populated) == []

@@ -15,7 +15,7 @@ from tests.adapters.persistence.history.audited_data import EDITED, FIRST, SECON
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
 from tests.adapters.persistence.signing_walk import to_be_signed
 from tests.factories.databases import LOG_KEYS
-from tests.support.tampering import copy_of, put_back, rehash_audit_log, tamper
+from tests.support.tampering import copy_of, put_back, rehash_audit_log, tamper_with_database
 
 KEY = LOG_KEYS.own
 DECISION = "decision:d-1"
@@ -25,8 +25,8 @@ DECISION = "decision:d-1"
 def logged(database: Database) -> Database:
     """Return a database with a signed decision."""
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    named = samples.store(database, NominationStage.AWAITING_DECISION)
-    database.cases.record_decision(to_be_signed(database, samples.drafted((named,))))
+    named = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    database.cases.record_decision(to_be_signed(database, samples.build_draft_step((named,))))
     return database
 
 
@@ -38,7 +38,7 @@ def signed(database: Database) -> Checkpoint:
 
 def propose(database: Database, *units: str) -> None:
     for unit in units:
-        database.cases.record_nomination(samples.proposed(unit))
+        database.cases.record_nomination(samples.build_proposal_step(unit))
 
 
 def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
@@ -87,7 +87,7 @@ def test_full_tiles_are_stored_and_match_the_audit_log(logged):
     assert later.size > HASHES_PER_TILE
     assert list(logged.transparency_log.verify_against_checkpoints([later])) == []
     # What was computed once is not read again: an entry that is changed now is no part of the root.
-    tamper(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {FIRST}")
+    tamper_with_database(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {FIRST}")
     assert logged.transparency_log.build_tree(later.size).compute_root_hash() == later.root
     assert [link.chain for link in logged.transparency_log.verify_against_checkpoints()] == ["log"]
 
@@ -132,7 +132,7 @@ def test_an_audit_log_rewritten_and_rehashed_with_the_services_own_keys_is_found
     later = signed(logged)
     assert submit_to_witness(logged, witness) == 200
     assert list(logged.transparency_log.verify_against_checkpoints([saved, later])) == []
-    tamper(logged, *REWRITTEN[how])
+    tamper_with_database(logged, *REWRITTEN[how])
     rehash_audit_log(logged)
     propose(logged, "y", "z")
     assert list(logged.transparency_log.verify_against_checkpoints()) == []  # whoever owns all of it deceives all of it
@@ -146,7 +146,7 @@ def test_what_was_rewritten_later_is_found_from_there_on(logged):
     propose(logged, "x")
     later = signed(logged)
     last = f"SELECT entry_id FROM audit_places WHERE place = {later.size}"
-    tamper(logged, f"UPDATE audit_entries SET reason = 'x' WHERE id = ({last})")
+    tamper_with_database(logged, f"UPDATE audit_entries SET reason = 'x' WHERE id = ({last})")
     rehash_audit_log(logged)
     (link,) = logged.transparency_log.verify_against_checkpoints([later, saved])
     assert link.sequence == later.size
@@ -169,7 +169,7 @@ def test_an_old_copy_put_back_is_found(logged, witness):
 
 def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged):
     last = signed(logged)
-    tamper(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {SECOND}")
+    tamper_with_database(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {SECOND}")
     propose(logged, "x")
     assert signed(logged) == last
 
@@ -177,5 +177,5 @@ def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged):
 def test_an_entry_taken_out_of_the_order_is_found(logged):
     propose(logged, "x")
     logged.audit_order.assign_and_get_last_position()
-    tamper(logged, "DELETE FROM audit_places WHERE place = (SELECT max(place) FROM audit_places)")
+    tamper_with_database(logged, "DELETE FROM audit_places WHERE place = (SELECT max(place) FROM audit_places)")
     assert [link.chain for link in logged.transparency_log.verify_against_checkpoints()] == ["log"]

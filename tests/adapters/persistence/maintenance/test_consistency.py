@@ -28,10 +28,10 @@ from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote, Opinion
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, STANDING
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER
 from tests.adapters.persistence.wrong_data import PERSON, TODAY, Awards
 from tests.support.invariants import list_violations
-from tests.support.tampering import tamper
+from tests.support.tampering import tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
@@ -44,11 +44,11 @@ def awards(database):
     return Awards(database)
 
 
-def found(awards):
+def summarise_violations(awards):
     return [(one.invariant, one.subject, one.repair) for one in list_violations(awards.database)]
 
 
-def repair(awards):
+def repair_all_violations(awards):
     """Repair every violation twice over; afterwards all holds, the audit log too."""
     database = awards.database
     for _ in range(2):
@@ -59,7 +59,7 @@ def repair(awards):
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
-def run(awards, statement):
+def execute_statement(awards, statement):
     with awards.database.engine.begin() as connection:
         connection.execute(statement)
 
@@ -83,11 +83,11 @@ def record_name(awards):
 
 def test_a_grant_its_correction_and_its_cancellation_violate_nothing(awards):
     grant = awards.grant()
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
     awards.correct(grant, NAME)
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
     awards.cancel(grant)
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
 
 
 # --- one fact, one source ------------------------------------------------------------------------
@@ -105,8 +105,8 @@ def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing
     awards.grant()
     right = honour(awards)
     set_honour(awards, standing, **content)
-    assert found(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
-    repair(awards)
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
     assert honour(awards) == right
     tags = [one.entry.tag for one in awards.database.case_queries.list_chain_entries(RECORD)]
     assert tags.count("process:record:repaired") == 1
@@ -116,7 +116,7 @@ def test_a_missing_honour_is_written(awards):
     awards.grant()
     right = honour(awards)
     awards.write(RECORD, lambda session: session.execute(delete(FactRow)))
-    repair(awards)
+    repair_all_violations(awards)
     assert honour(awards) == right
 
 
@@ -125,21 +125,21 @@ def test_an_honour_that_no_decision_cancelled_is_struck_and_a_cancelled_one_stay
     awards.rewrite(CASE, stage=NominationStage.NOT_GRANTED)
     awards.announce(awards.case(case.id))
     set_honour(awards, FactStanding.ANNULLED, cancelled=True)
-    repair(awards)
+    repair_all_violations(awards)
     assert (honour(awards).standing, honour(awards).content.cancelled) == ("struck", False)
 
     awards.cancel(awards.grant("n2"))
     awards.rewrite("nomination:n2", stage=NominationStage.AWAITING_DECISION, decision_id="")
-    assert [one for one in found(awards) if one[0] is Invariant.ONE_SOURCE] == []
+    assert [one for one in summarise_violations(awards) if one[0] is Invariant.ONE_SOURCE] == []
 
 
 @pytest.mark.parametrize("wrong", [MISSPELT, ""])
 def test_a_record_gets_the_name_of_its_last_correction(awards, wrong):
     awards.grant("n2", 6)
     awards.correct(awards.grant(), NAME)
-    run(awards, update(SubjectRow).values(name=wrong))
-    assert found(awards) == [(Invariant.ONE_SOURCE, RECORD, remedies.REPAIR_DATA)]
-    repair(awards)
+    execute_statement(awards, update(SubjectRow).values(name=wrong))
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, RECORD, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
     assert record_name(awards) == NAME
 
 
@@ -147,22 +147,22 @@ def test_a_record_emptied_with_its_dossier_gets_the_name_on_its_decision(awards)
     awards.grant()
     gone = without_personal_data(awards.case("n1"), NOW)
     awards.rewrite(CASE, subject_name=gone.subject_name, destroyed_at=gone.destroyed_at)
-    assert found(awards) == []
-    run(awards, update(SubjectRow).values(name=""))
-    repair(awards)
+    assert summarise_violations(awards) == []
+    execute_statement(awards, update(SubjectRow).values(name=""))
+    repair_all_violations(awards)
     assert record_name(awards) == MISSPELT
 
 
 def test_a_record_gets_the_name_under_which_its_case_was_proposed_again(awards):
     awards.propose()
     awards.rewrite(CASE, {"tag": "unit:nomination:proposed"}, subject_name=NAME)
-    repair(awards)
+    repair_all_violations(awards)
     assert record_name(awards) == NAME
 
 
 def test_a_case_with_another_name_than_its_decisions_give_is_listed(awards):
     awards.correct(awards.grant(), NAME, is_heard=False)
-    assert (Invariant.ONE_SOURCE, CASE, remedies.REVIEW) in found(awards)
+    assert (Invariant.ONE_SOURCE, CASE, remedies.REVIEW) in summarise_violations(awards)
 
 
 def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
@@ -170,8 +170,8 @@ def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
     right = awards.case("n1")
     recovery = replace(right.recovery, cancelled_by="195/QĐ-UBND", decision_id="")
     awards.rewrite(CASE, recovery=recovery, decision_number="193/QĐ-UBND")
-    assert set(found(awards)) == {(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)}
-    repair(awards)
+    assert set(summarise_violations(awards)) == {(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)}
+    repair_all_violations(awards)
     case = awards.case("n1")
     assert (case.decision_number, case.recovery.cancelled_by) == ("07/QĐ-UBND", "09/QĐ-UBND")
     assert honour(awards).content.decision_number == "07/QĐ-UBND"
@@ -190,7 +190,7 @@ def test_a_case_that_missed_a_signal_names_the_decision_to_send_it_again(awards)
 def test_an_award_whose_entry_was_annulled_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, stage=DecisionStage.IN_SIGNING, is_on_paper=False)
-    assert (Invariant.ONE_SOURCE, CASE, remedies.RESEND) in found(awards)
+    assert (Invariant.ONE_SOURCE, CASE, remedies.RESEND) in summarise_violations(awards)
 
 
 def test_a_signal_that_is_still_on_its_way_is_no_violation(awards):
@@ -212,20 +212,20 @@ def test_a_signal_that_is_still_on_its_way_is_no_violation(awards):
 def test_a_decision_dated_before_its_draft_or_after_its_entry_is_listed(awards, days):
     grant = awards.grant()
     awards.rewrite(grant.chain, dated_on=TODAY + timedelta(days))
-    assert (Invariant.DATES_IN_ORDER, grant.chain, remedies.CORRECT_ENTRY) in found(awards)
+    assert (Invariant.DATES_IN_ORDER, grant.chain, remedies.CORRECT_ENTRY) in summarise_violations(awards)
 
 
 def test_a_correction_dated_before_its_grant_is_listed(awards):
     grant = awards.grant()
     correction = awards.correct(grant, NAME)
     awards.rewrite(grant.chain, {"at": samples.add_to_now(days=1)}, dated_on=TODAY + timedelta(1))
-    assert (Invariant.DATES_IN_ORDER, correction.chain, remedies.CORRECT_ENTRY) in found(awards)
+    assert (Invariant.DATES_IN_ORDER, correction.chain, remedies.CORRECT_ENTRY) in summarise_violations(awards)
 
 
 def test_a_units_decision_from_before_the_year_of_the_award_is_listed(awards):
     decided_at = datetime(2014, 5, 5, tzinfo=UTC)
     awards.announce(awards.propose(stage=NominationStage.AWARDED, decided_at=decided_at))
-    assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REENTER_DECISION)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REENTER_DECISION)]
 
 
 def pay_old_wage(awards, grant):
@@ -237,8 +237,8 @@ def pay_old_wage(awards, grant):
 def test_prizes_are_recalculated_for_the_day_of_their_decision(awards):
     grant = awards.grant()
     pay_old_wage(awards, grant)
-    assert found(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REPAIR_DATA)]
-    repair(awards)
+    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
     repaired = awards.database.case_queries.get_decision(grant.id)
     assert (repaired.wage_vnd, repaired.recipients) == (1_800_000, grant.recipients)
     assert repaired.total_vnd == grant.total_vnd
@@ -248,7 +248,7 @@ def test_a_wrong_prize_that_a_cancellation_states_is_left_to_people(awards):
     grant = awards.grant()
     awards.cancel(grant)
     pay_old_wage(awards, grant)
-    assert found(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
 
 
 def test_a_wage_entered_after_the_signature_changes_nothing(awards):
@@ -257,9 +257,9 @@ def test_a_wage_entered_after_the_signature_changes_nothing(awards):
     raised = replace(wages[0], valid_from=date(2023, 10, 1), vnd=2_000_000)
     later = replace(awards.rulebook, pack_id="later", base_wages=(*wages, raised))
     awards.database.rulebooks.save_rulebooks([later], samples.add_to_now(days=9))
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
     pay_old_wage(awards, grant)
-    repair(awards)
+    repair_all_violations(awards)
     assert awards.database.case_queries.get_decision(grant.id).wage_vnd == 1_800_000
 
 
@@ -269,9 +269,9 @@ def test_only_what_another_title_paid_is_deducted(awards):
     deducted = replace(one, prize_vnd=0, paid_before_vnd=one.prize_vnd)
     changed = {"is_title": True, "numbers_before": (grant.number,)}
     awards.rewrite(grant.chain, recipients=(deducted,), total_vnd=0, **changed)
-    assert found(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
     awards.rewrite(awards.grant("n2", 8).chain, is_title=True)
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
 
 
 def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
@@ -279,7 +279,7 @@ def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
     first, second = awards.grant(), awards.grant("n2", 8)
     golden = replace(second.recipients[0], golden_number=first.recipients[0].golden_number)
     awards.rewrite(second.chain, number=first.number, recipients=(golden,))
-    assert [one[1:] for one in found(awards) if one[0] is Invariant.UNIQUE_NUMBERS] == [
+    assert [one[1:] for one in summarise_violations(awards) if one[0] is Invariant.UNIQUE_NUMBERS] == [
         (second.chain, remedies.CORRECT_ENTRY),
         (second.chain, remedies.REVIEW),
     ]
@@ -288,14 +288,14 @@ def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
 def test_a_paper_entry_that_differs_from_its_print_is_listed(awards):
     grant = awards.grant()
     awards.rewrite(grant.chain, recipients=(replace(grant.recipients[0], merit="Khác"),))
-    assert found(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
 
 
 def test_a_draft_that_changed_after_the_day_of_its_signature_is_listed(awards):
     grant = awards.grant()
     worded = {"tag": "standing:merit:worded", "at": samples.add_to_now(days=1)}
     awards.rewrite(grant.chain, worded, print_version=0)
-    assert found(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.PAPER_MATCHES_PRINT, grant.chain, remedies.REVIEW)]
 
 
 # --- two accounts --------------------------------------------------------------------------------
@@ -303,8 +303,8 @@ def test_a_draft_that_changed_after_the_day_of_its_signature_is_listed(awards):
 
 def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards):
     grant = awards.grant()
-    awards.rewrite(grant.chain, {"tag": ISSUED_ON_PAPER, "by": STANDING})
-    assert found(awards) == [(Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW)]
+    awards.rewrite(grant.chain, {"tag": ISSUED_ON_PAPER, "by": STANDING_OFFICER})
+    assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW)]
 
 
 def test_a_role_given_to_oneself_is_listed(awards):
@@ -313,11 +313,11 @@ def test_a_role_given_to_oneself_is_listed(awards):
     awards.write("account:van-thu", tag=APPOINTED_TAG, by=admin)
     awards.database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "given", NOW)
     awards.write("assignment:a1", tag="office:assignment:entered", by=samples.CLERK)
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
     awards.write("account:van-thu", tag=ABSENCE_TAG, by=admin, substitute="quan-tri")
     awards.write("account:quan-tri", tag=APPOINTED_TAG, by=admin)
     awards.write("assignment:a1", tag="office:assignment:entered", by=samples.SIGNER)
-    assert found(awards) == [
+    assert summarise_violations(awards) == [
         (Invariant.TWO_ACCOUNTS, chain, remedies.REVIEW_ROLE)
         for chain in ("account:van-thu", "account:quan-tri", "assignment:a1")
     ]
@@ -340,7 +340,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     round_ = samples.altered(samples.opened_round(), scores=samples.new_round(5).scores, tally=tally)
     awards.database.cases.record_round(round_)
     listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
-    assert found(awards) == (listed if is_listed else [])
+    assert summarise_violations(awards) == (listed if is_listed else [])
 
 
 def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
@@ -351,10 +351,10 @@ def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
         item_votes=(ItemVote("n1", ballot.id, NOW, is_closed=True),),
         opinions=(Opinion("u0", "Ủy viên", {"n1": Choice.YES}, NOW),),
     )
-    run(awards, update(RollRow).filter_by(voter_id="u1").values(has_voted=True))
-    assert found(awards) == []
-    run(awards, update(RollRow).filter_by(voter_id="u0").values(has_voted=True))
-    assert found(awards) == [(Invariant.ONE_VOICE, sitting.chain, remedies.REVIEW)]
+    execute_statement(awards, update(RollRow).filter_by(voter_id="u1").values(has_voted=True))
+    assert summarise_violations(awards) == []
+    execute_statement(awards, update(RollRow).filter_by(voter_id="u0").values(has_voted=True))
+    assert summarise_violations(awards) == [(Invariant.ONE_VOICE, sitting.chain, remedies.REVIEW)]
 
 
 # --- dead ends and notices -----------------------------------------------------------------------
@@ -363,32 +363,32 @@ def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
 def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
     sitting = convene(awards)
     awards.rewrite(CASE, stage=NominationStage.IN_COUNCIL, sitting_id=sitting.id)
-    run(awards, delete(TaskRow).filter_by(subject=CASE))
-    assert found(awards) == []
+    execute_statement(awards, delete(TaskRow).filter_by(subject=CASE))
+    assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, agenda=())
-    assert found(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.RESEND)]
+    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.RESEND)]
 
 
 def test_lost_tasks_are_written_again(awards):
     convene(awards)
     awards.database.cases.record_round(samples.opened_round())
-    awards.database.cases.record_decision(samples.drafted((awards.propose("n2"),)))
-    run(awards, delete(TaskRow))
-    case_types = [subject.partition(":")[0] for _, subject, _ in found(awards)]
+    awards.database.cases.record_decision(samples.build_draft_step((awards.propose("n2"),)))
+    execute_statement(awards, delete(TaskRow))
+    case_types = [subject.partition(":")[0] for _, subject, _ in summarise_violations(awards)]
     assert case_types == ["round", "sitting", "decision", "nomination", "nomination"]
-    repair(awards)
+    repair_all_violations(awards)
 
 
 def test_a_case_that_has_lost_its_deadline_gets_a_new_period(awards):
     awards.propose(due_at=None)
-    assert found(awards) == [(Invariant.DEADLINE_FOLLOWS_STAGE, CASE, remedies.REPAIR_DATA)]
-    repair(awards)
+    assert summarise_violations(awards) == [(Invariant.DEADLINE_FOLLOWS_STAGE, CASE, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
     assert awards.case("n1").due_at > datetime.now(UTC)
 
 
 def test_a_task_that_cannot_be_done_is_listed(awards):
     awards.propose(destroyed_at=NOW)
-    assert found(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.REVIEW)]
 
 
 def test_a_role_with_tasks_and_no_holder_is_listed(awards):
@@ -419,19 +419,19 @@ def test_an_agency_that_is_consulted_by_letter_needs_no_account(awards):
 )
 def test_an_outcome_without_its_notice_is_announced(awards, wrong):
     awards.grant()
-    run(awards, wrong)
-    assert found(awards) == [(Invariant.OUTCOME_ANNOUNCED, CASE, remedies.REPAIR_DATA)]
-    repair(awards)
+    execute_statement(awards, wrong)
+    assert summarise_violations(awards) == [(Invariant.OUTCOME_ANNOUNCED, CASE, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
 
 
 def test_a_cancelled_sitting_is_announced_unless_its_time_has_passed(awards):
     sitting = convene(awards)
     awards.rewrite(sitting.chain, stage=SittingStage.CANCELLED)
-    run(awards, delete(TaskRow).filter_by(subject=sitting.chain))
-    assert found(awards) == []
+    execute_statement(awards, delete(TaskRow).filter_by(subject=sitting.chain))
+    assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, meets_at=datetime.now(UTC) + timedelta(days=1))
-    assert found(awards) == [(Invariant.OUTCOME_ANNOUNCED, sitting.chain, remedies.REPAIR_DATA)]
-    repair(awards)
+    assert summarise_violations(awards) == [(Invariant.OUTCOME_ANNOUNCED, sitting.chain, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
 
 
 # --- beside the audit log ------------------------------------------------------------------------
@@ -439,7 +439,7 @@ def test_a_cancelled_sitting_is_announced_unless_its_time_has_passed(awards):
 
 def test_a_repair_does_not_cover_up_a_change_past_the_audit_log(awards):
     awards.grant()
-    tamper(awards.database, "UPDATE facts SET standing = 'struck'")
+    tamper_with_database(awards.database, "UPDATE facts SET standing = 'struck'")
     (violation,) = list_violations(awards.database)
     with pytest.raises(BrokenChain):
         awards.database.data_repairs.repair_violation(violation, NOW)
@@ -448,8 +448,8 @@ def test_a_repair_does_not_cover_up_a_change_past_the_audit_log(awards):
 
 def test_an_unreadable_state_is_left_to_the_check_of_the_audit_log(awards):
     awards.grant()
-    tamper(awards.database, "UPDATE nominations SET state = CAST('{}' AS :json)")
-    assert found(awards) == []
+    tamper_with_database(awards.database, "UPDATE nominations SET state = CAST('{}' AS :json)")
+    assert summarise_violations(awards) == []
 
 
 def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
@@ -460,7 +460,7 @@ def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
             queries.append(asked)
 
         event.listen(awards.database.engine, "before_cursor_execute", note)
-        assert found(awards) == []
+        assert summarise_violations(awards) == []
         event.remove(awards.database.engine, "before_cursor_execute", note)
         return len(queries)
 
@@ -474,37 +474,37 @@ def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
 
 def test_a_decision_that_its_drafter_signed_is_listed(awards):
     grant = awards.grant()
-    awards.rewrite(grant.chain, signer_id=STANDING.account_id)
-    assert (Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW) in found(awards)
+    awards.rewrite(grant.chain, signer_id=STANDING_OFFICER.account_id)
+    assert (Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW) in summarise_violations(awards)
 
 
 def test_an_administrator_who_is_a_substitute_is_listed(awards):
     accounts = awards.database.accounts
     accounts.save_account(Account("second", "second", "Quản trị"), None)
     accounts.add_appointment("second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, None, "van-thu"))
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
     accounts.add_appointment("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
-    assert found(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
+    assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
 
 
 def test_an_award_for_a_deed_after_its_decision_is_listed(awards):
     awards.grant()
     awards.rewrite(CASE, achieved_from=TODAY + timedelta(days=4))
-    assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REVIEW)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REVIEW)]
 
 
 def test_a_deed_that_counts_in_another_year_is_listed(awards):
     awards.propose(kind=CommendationKind.SUDDEN, year=2022, achieved_from=TODAY, achieved_to=TODAY)
-    assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.PROPOSE_AGAIN)]
+    assert summarise_violations(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.PROPOSE_AGAIN)]
 
 
 def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back(awards):
     grant = awards.grant()
     blank = awards._change(grant, 8, DecisionKind.CORRECT, {"n1": NAME})
-    late = awards._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
+    late = awards._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING_OFFICER))
     awards.cancel(grant)
-    assert found(awards) == []
-    run(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
-    assert found(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
-    repair(awards)
+    assert summarise_violations(awards) == []
+    execute_statement(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
+    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
+    repair_all_violations(awards)
     assert [task.act for task in awards.database.case_queries.list_case_tasks(late.chain)] == ["send_back"]

@@ -110,7 +110,7 @@ def test_services_that_start_together_migrate_one_after_the_other(blank_url):
 
 @pytest.mark.slow
 def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_url):
-    stored = samples.proposed().state
+    stored = samples.build_proposal_step().state
     with Database.connect(blank_url) as old:
         migrate_schema(old.engine, "0001")
         with old.engine.begin() as connection:
@@ -133,7 +133,7 @@ def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_ur
 def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
     with Database.connect(blank_url) as database:
         database.migrate()
-        database.cases.record_nomination(samples.proposed("u1"))
+        database.cases.record_nomination(samples.build_proposal_step("u1"))
         with database.engine.begin() as connection:
             on = "" if connection.dialect.name == "sqlite" else " ON audit_entries"
             connection.execute(text(f"DROP TRIGGER nominations_stand{on}"))
@@ -142,7 +142,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
             with Operations.context(MigrationContext.configure(connection)):
                 add_nomination_list_column("decision_number", "?")
         database.migrate()
-        database.cases.record_nomination(samples.proposed("u2"))
+        database.cases.record_nomination(samples.build_proposal_step("u2"))
 
         def list_numbers(wanted: NominationFilter) -> dict[str, str]:
             lines = database.case_queries.list_nomination_rows(wanted).items

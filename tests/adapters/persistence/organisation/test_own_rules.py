@@ -15,7 +15,7 @@ from suyton.domain.rules.terms import Ratio
 from suyton.domain.units.own_rule_requests import TakeBackRule
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, QUORUM, set_by
-from tests.adapters.persistence.samples import store
+from tests.adapters.persistence.samples import store_nomination
 from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
 
@@ -27,7 +27,7 @@ def quorum(rulebook: Rulebook) -> Ratio:
 def opened(database: Database, rulebooks: ArchivedRulebooks, unit: str) -> Nomination:
     """A case that is opened now."""
     rulebook = rulebooks.in_force(PROVINCE.id).select_rulebook_for_year(2025)
-    return store(database, NominationStage.IN_BLOC, unit, **pack_of(rulebook))
+    return store_nomination(database, NominationStage.IN_BLOC, unit, **pack_of(rulebook))
 
 
 @pytest.fixture

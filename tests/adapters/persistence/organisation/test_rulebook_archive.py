@@ -20,7 +20,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.process import CannotStart
-from tests.adapters.persistence.samples import FLAG, NOW, opened_round, store
+from tests.adapters.persistence.samples import FLAG, NOW, opened_round, store_nomination
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
 
@@ -34,20 +34,20 @@ def home(tmp_path: Path) -> Path:
     return copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
 
 
-def _write(home: Path, file: str, old: str, new: str) -> None:
+def edit_pack_file(home: Path, file: str, old: str, new: str) -> None:
     text = (home / file).read_text("utf-8")
     assert old in text
     (home / file).write_text(text.replace(old, new, 1), "utf-8")
 
 
-def _start(database: Database, home: Path) -> ArchivedRulebooks:
+def load_rules_at_start(database: Database, home: Path) -> ArchivedRulebooks:
     """The rules of a process that starts with the packs as they are in this folder now."""
     return archive_rulebooks(RulePacks.load(home), database.rulebooks)
 
 
-def _opened_under(database: Database, rulebook: Rulebook) -> Nomination:
+def store_case_under(database: Database, rulebook: Rulebook) -> Nomination:
     """A stored case that this rulebook judges."""
-    return store(database, NominationStage.IN_BLOC, **pack_of(rulebook))
+    return store_nomination(database, NominationStage.IN_BLOC, **pack_of(rulebook))
 
 
 def test_a_rulebook_comes_back_as_it_was_stored(database):
@@ -69,7 +69,7 @@ def test_what_was_stored_first_stays(database):
 def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
     assert database.rulebooks.list_rulebooks_in_use() == frozenset()
     rulebook = load_rule_packs().select_rulebook_for_year(2023)
-    _opened_under(database, rulebook)
+    store_case_under(database, rulebook)
     assert database.rulebooks.list_rulebooks_in_use() == {(rulebook.pack_id, rulebook.pack_sha256)}
     held = opened_round()
     database.cases.record_round(held)
@@ -77,9 +77,9 @@ def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
 
 
 def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, home):
-    before = _start(database, home).in_force("").select_rulebook_for_year(2023)
-    _opened_under(database, before)
-    _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
+    before = load_rules_at_start(database, home).in_force("").select_rulebook_for_year(2023)
+    store_case_under(database, before)
+    edit_pack_file(home, HEAD, 'value = "4/5"', 'value = "9/10"')
     changed = RulePacks.load(home)
     with pytest.raises(CannotStart) as refusal:
         archive_rulebooks(changed, database.rulebooks)
@@ -92,11 +92,11 @@ def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, h
 
 
 def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, home):
-    before = _start(database, home).in_force("").select_rulebook_for_year(2023)
-    old_case = _opened_under(database, before)
-    _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
-    _write(home, HEAD, "version =", "version = 9 #")
-    rulebooks = _start(database, home)
+    before = load_rules_at_start(database, home).in_force("").select_rulebook_for_year(2023)
+    old_case = store_case_under(database, before)
+    edit_pack_file(home, HEAD, 'value = "4/5"', 'value = "9/10"')
+    edit_pack_file(home, HEAD, "version =", "version = 9 #")
+    rulebooks = load_rules_at_start(database, home)
     after = rulebooks.in_force("").select_rulebook_for_year(2023)
     assert after.pack_id == "2024-01.9"
     assert rulebooks.of(old_case) == before
@@ -107,11 +107,11 @@ def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, hom
 
 def test_a_day_of_receipt_finds_the_provinces_earlier_rules_file_in_the_archive(database, home):
     sudden, day = CommendationKind.SUDDEN, date(2024, 3, 5)
-    in_force = _start(database, home).in_force("")
-    case = _opened_under(database, in_force.select_rulebook_for_case(sudden, 2026, date(2026, 11, 2)))
+    in_force = load_rules_at_start(database, home).in_force("")
+    case = store_case_under(database, in_force.select_rulebook_for_case(sudden, 2026, date(2026, 11, 2)))
     case = replace(case, kind=sudden)
-    _write(home, "overlays/bac-kan.toml", "[overlay]", "[overlay]\nversion = 2")
-    rulebooks = _start(database, home)
+    edit_pack_file(home, "overlays/bac-kan.toml", "[overlay]", "[overlay]\nversion = 2")
+    rulebooks = load_rules_at_start(database, home)
     assert rulebooks.in_force("").packs()[-1].pack_id != case.pack_id
     assert rulebooks.select_for_day_of_receipt(case, day) == in_force.select_rulebook_for_case(sudden, 2026, day)
     with pytest.raises(OwnRulesNotKept):
@@ -119,11 +119,11 @@ def test_a_day_of_receipt_finds_the_provinces_earlier_rules_file_in_the_archive(
 
 
 def test_a_case_outlives_the_pack_that_judges_it(database, home):
-    in_force = _start(database, home).in_force("")
+    in_force = load_rules_at_start(database, home).in_force("")
     before = in_force.select_rulebook_for_case(CommendationKind.SUDDEN, 2026, date(2026, 11, 2))
-    case = _opened_under(database, before)
+    case = store_case_under(database, before)
     (home / "packs" / "2026-10" / "pack.toml").unlink()
-    rulebooks = _start(database, home)
+    rulebooks = load_rules_at_start(database, home)
     assert "2026-10.7" not in {rulebook.pack_id for rulebook in rulebooks.packs()}
     assert rulebooks.of(case) == before
     with pytest.raises(RulesMissing):
@@ -133,17 +133,17 @@ def test_a_case_outlives_the_pack_that_judges_it(database, home):
 def test_a_stored_rulebook_counts_working_days_by_the_present_calendar(database, home):
     rulebook = RulePacks.load(home).select_rulebook_for_year(2023)
     database.rulebooks.save_rulebooks([replace(rulebook, pack_sha256="ab" * 32, days_off=())], NOW)
-    case = replace(_opened_under(database, replace(rulebook, pack_sha256="ab" * 32)), pack_reason="then")
-    _write(home, HEAD, "version =", "version = 9 #")
-    rulebooks = _start(database, home)
+    case = replace(store_case_under(database, replace(rulebook, pack_sha256="ab" * 32)), pack_reason="then")
+    edit_pack_file(home, HEAD, "version =", "version = 9 #")
+    rulebooks = load_rules_at_start(database, home)
     assert rulebooks.of(case).days_off == rulebook.days_off
     assert rulebooks.of(case).chosen_because == "then"
 
 
 def test_a_pack_that_no_case_uses_may_change_freely(database, home):
-    _start(database, home)
-    _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
-    changed = _start(database, home).in_force("").select_rulebook_for_year(2023)
+    load_rules_at_start(database, home)
+    edit_pack_file(home, HEAD, 'value = "4/5"', 'value = "9/10"')
+    changed = load_rules_at_start(database, home).in_force("").select_rulebook_for_year(2023)
     assert changed.award(FLAG).council_ballot.threshold == Ratio(9, 10)
 
 
@@ -154,7 +154,7 @@ def _settings(url: str, tmp_path: Path) -> dict[str, str]:
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_no_process_starts_on_a_pack_that_changed(database, database_url, tmp_path, capsys, command):
     rulebook = replace(load_rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
-    _opened_under(database, rulebook)
+    store_case_under(database, rulebook)
     assert run([command], _settings(database_url, tmp_path)) == 1
     message = capsys.readouterr().err.splitlines()[-1]  # migrating logs before it
     assert message.startswith("Rule pack 2024-01.5 was changed")
@@ -184,6 +184,6 @@ def test_an_error_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys,
 
 def test_the_embedded_service_also_offers_a_new_folder(sqlite_database, tmp_path):
     rulebook = replace(load_rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
-    _opened_under(sqlite_database, rulebook)
+    store_case_under(sqlite_database, rulebook)
     with pytest.raises(CannotStart, match="begin a new demonstration: --var"):
         serve.migrate_and_seed_database(sqlite_database, FolderStore(tmp_path, limit_mb=1))

@@ -23,8 +23,8 @@ from suyton.domain.errors import (
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.racing import race
-from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING, add_to_now
+from tests.adapters.persistence.racing import run_concurrently
+from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING_OFFICER, add_to_now
 
 NAME = UnitName("Sở Dân tộc và Tôn giáo", date(2023, 12, 1), "12/NQ-HĐND", "Sở DT&TG")
 NEXT_YEARS_NAME = replace(NAME, valid_from=date(2024, 1, 10))
@@ -51,8 +51,8 @@ def officer_of(database: Database, unit_id: str) -> Actor:
 
 
 def test_a_name_is_entered_once_however_often_it_is_sent(province):
-    first = province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", NOW)
-    assert province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", add_to_now(days=3)) == first
+    first = province.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
+    assert province.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", add_to_now(days=3)) == first
     unit = province.case_queries.get_unit_histories().get_history("ban-dan-toc")
     assert unit.names == (NAME,)
     assert unit.name_on(date(2023, 11, 30)) == "Ban Dân tộc"
@@ -61,7 +61,7 @@ def test_a_name_is_entered_once_however_often_it_is_sent(province):
 
 
 def test_setting_the_province_up_again_leaves_later_names_alone(province):
-    province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k1", NOW)
+    province.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
     province.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc"))
     assert province.case_queries.get_unit_histories().get_history("ban-dan-toc").names == (NAME,)
 
@@ -81,25 +81,25 @@ def test_only_the_standing_body_of_the_province_enters_changes(province):
 def test_a_refused_change_leaves_nothing_behind(province):
     into_itself = UnitEnding(date(2024, 1, 1), "1/QĐ", "ban-dan-toc")
     with pytest.raises(MergerCycle):
-        province.units.merge_or_dissolve("ban-dan-toc", into_itself, STANDING, "k1", NOW)
+        province.units.merge_or_dissolve("ban-dan-toc", into_itself, STANDING_OFFICER, "k1", NOW)
     with pytest.raises(Unknown):
-        province.units.rename_unit("nobody", NAME, STANDING, "k1", NOW)
-    province.units.rename_unit("ban-dan-toc", NAME, STANDING, "k2", NOW)
+        province.units.rename_unit("nobody", NAME, STANDING_OFFICER, "k1", NOW)
+    province.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k2", NOW)
     with pytest.raises(ChangeTooEarly):
-        province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k3", NOW)
+        province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k3", NOW)
     with pytest.raises(IdempotencyKeyReused):
-        province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k2", NOW)
+        province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k2", NOW)
     assert len(province.case_queries.list_chain_entries("unit:ban-dan-toc")) == 1
     assert province.case_queries.count_audit_chains() == 1
 
 
 def test_an_end_is_entered_once_and_nothing_after_it(province):
-    first = province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW)
-    assert province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW) == first
+    first = province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k1", NOW)
+    assert province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k1", NOW) == first
     dissolution = UnitEnding(date(2025, 1, 1), "1/QĐ")
     with pytest.raises(WrongStage):
-        province.units.merge_or_dissolve("ban-dan-toc", dissolution, STANDING, "k2", NOW)
-    province.units.merge_or_dissolve("x", dissolution, STANDING, "k3", NOW)
+        province.units.merge_or_dissolve("ban-dan-toc", dissolution, STANDING_OFFICER, "k2", NOW)
+    province.units.merge_or_dissolve("x", dissolution, STANDING_OFFICER, "k3", NOW)
     units = province.case_queries.get_unit_histories()
     assert units.get_history("ban-dan-toc").ending == INTO_HEALTH
     assert (units.get_history("x").ending, units.resolve_active_unit_id("x", date(2025, 1, 1))) == (dissolution, "")
@@ -107,7 +107,7 @@ def test_an_end_is_entered_once_and_nothing_after_it(province):
 
 def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(province):
     officer_of(province, "so-y-te")
-    province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW)
+    province.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k1", NOW)
     officer = province.accounts.get_actor("so-y-te")
     midnight = datetime(2023, 11, 30, 17, tzinfo=UTC)
     assert officer.holds(Role.UNIT_OFFICER, "ban-dan-toc", midnight)
@@ -115,7 +115,7 @@ def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(provinc
 
 
 def test_leaders_follow_the_year_and_need_no_appointment(province):
-    province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
+    province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
     deputy, leader = officer_of(province, "x"), officer_of(province, "so-y-te")
     assert leader.holds(Role.BLOC_LEADER, "vhxh/2023", NOW)
     assert not leader.holds(Role.BLOC_LEADER, "vhxh/2024", NOW)
@@ -125,39 +125,39 @@ def test_leaders_follow_the_year_and_need_no_appointment(province):
 
 def test_the_leadership_of_a_merged_unit_follows_it(province):
     into_x = UnitEnding(date(2023, 6, 1), "1/QĐ", "x")
-    province.units.merge_or_dissolve("so-y-te", into_x, STANDING, "k1", NOW)
+    province.units.merge_or_dissolve("so-y-te", into_x, STANDING_OFFICER, "k1", NOW)
     assert officer_of(province, "x").holds(Role.BLOC_LEADER, "vhxh/2023", NOW)
 
 
 def test_a_rotation_is_entered_once_and_takes_over_the_members(province):
-    province.units.merge_or_dissolve("so-y-te", UnitEnding(date(2023, 6, 1), "1/QĐ"), STANDING, "k0", NOW)
-    first = province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
-    assert province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW) == first
+    province.units.merge_or_dissolve("so-y-te", UnitEnding(date(2023, 6, 1), "1/QĐ"), STANDING_OFFICER, "k0", NOW)
+    first = province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
+    assert province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW) == first
     year = BlocYear("vhxh", 2024, "x", "ban-dan-toc", ("ban-dan-toc", "x"))
     assert province.case_queries.get_bloc_year("vhxh", 2024) == year
     (entered,) = province.case_queries.list_chain_entries("bloc:vhxh")
     expected = {"year": "2024", "leader": "x", "deputy": "ban-dan-toc"}
     assert entered.entry.facts.items() >= expected.items()
     with pytest.raises(Unknown):
-        province.units.set_bloc_leaders("elsewhere", 2024, ("x", "ban-dan-toc"), STANDING, "k2", NOW)
+        province.units.set_bloc_leaders("elsewhere", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k2", NOW)
 
 
 def test_the_audit_log_of_a_newly_founded_bloc_verifies(province):
-    province.units.create_bloc(Bloc("moi", "Khối mới", "bac-kan"), STANDING, "k1", NOW)
+    province.units.create_bloc(Bloc("moi", "Khối mới", "bac-kan"), STANDING_OFFICER, "k1", NOW)
     assert list(province.case_queries.find_broken_audit_links()) == []
 
 
 def test_a_year_whose_round_is_open_keeps_its_leaders(province):
     province.cases.record_round(samples.opened_round())
     with pytest.raises(WrongStage):
-        province.units.set_bloc_leaders("vhxh", 2023, ("x", "so-y-te"), STANDING, "k1", NOW)
+        province.units.set_bloc_leaders("vhxh", 2023, ("x", "so-y-te"), STANDING_OFFICER, "k1", NOW)
 
 
 def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province):
     step = samples.opened_round()
     province.cases.record_round(step)
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
-    province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
+    province.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
     next_leader = officer_of(province, "x")
     after_scoring = samples.add_to_now(days=21)
     for actor, awaited in ((leader, True), (everywhere, True), (next_leader, False)):
@@ -167,8 +167,8 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province
 
 def prepared_on(database: Database, at: datetime) -> Decision:
     """A decision over the unit's case, drafted before whatever befell it and prepared at ``at``."""
-    ready = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = database.cases.record_decision(samples.drafted((ready,))).decision
+    ready = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
+    draft = database.cases.record_decision(samples.build_draft_step((ready,))).decision
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     prepared = samples.prepared(draft, at, database.cases.recipients_on(draft, at))
     return database.cases.record_decision(prepared).decision
@@ -181,7 +181,7 @@ def signed_on(database: Database, at: datetime) -> Decision:
 
 def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
     prepared = prepared_on(province, NOW)
-    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
+    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING_OFFICER, "k", NOW)
     afterwards = datetime(2030, 1, 1, tzinfo=UTC)
     with pytest.raises(DocumentNotPrepared):
         province.cases.record_decision(samples.signed(prepared, afterwards))
@@ -189,7 +189,7 @@ def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
 
 
 def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlier(province):
-    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
+    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING_OFFICER, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 17, tzinfo=UTC))
     (recipient,) = issued.recipients
     assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
@@ -203,14 +203,14 @@ def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlie
 
 def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(province):
     into = replace(INTO_HEALTH, ended_on=date(2024, 1, 10))
-    province.units.merge_or_dissolve("ban-dan-toc", into, STANDING, "k", NOW)
+    province.units.merge_or_dissolve("ban-dan-toc", into, STANDING_OFFICER, "k", NOW)
     (recipient,) = signed_on(province, datetime(2024, 1, 11, tzinfo=UTC)).recipients
     assert (recipient.unit_id, recipient.unit_name) == ("ban-dan-toc", "Sở Y tế")
     assert recipient.name_at_achievement == "Ban Dân tộc"
 
 
 def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
-    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
+    province.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING_OFFICER, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 16, tzinfo=UTC))
     assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [("Ban Dân tộc", "")]
     assert set(province.case_queries.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256"}
@@ -219,16 +219,18 @@ def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
 def test_two_mergers_at_once_make_no_cycle(province):
     day = date(2024, 1, 1)
     mergers = [
-        partial(province.units.merge_or_dissolve, unit_id, UnitEnding(day, "1/QĐ", into), STANDING, unit_id, NOW)
+        partial(
+            province.units.merge_or_dissolve, unit_id, UnitEnding(day, "1/QĐ", into), STANDING_OFFICER, unit_id, NOW
+        )
         for unit_id, into in (("x", "so-y-te"), ("so-y-te", "x"))
     ]
-    done, errors = race(mergers)
+    done, errors = run_concurrently(mergers)
     assert len(done) == 1
     assert [type(error) for error in errors] == [MergerCycle]
 
 
 def test_a_change_sent_twice_at_once_is_entered_once(province):
-    sending = partial(province.units.rename_unit, "ban-dan-toc", NAME, STANDING, "k1", NOW)
-    done, errors = race([sending] * 4)
+    sending = partial(province.units.rename_unit, "ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
+    done, errors = run_concurrently([sending] * 4)
     assert (len(set(done)), errors) == (1, [])
     assert len(province.case_queries.list_chain_entries("unit:ban-dan-toc")) == 1

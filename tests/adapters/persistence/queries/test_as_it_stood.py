@@ -30,7 +30,7 @@ from tests.adapters.persistence.samples import (
     LEADER,
     NOW,
     PAPER,
-    STANDING,
+    STANDING_OFFICER,
     add_to_now,
     build_officer,
 )
@@ -138,16 +138,16 @@ def _read_cases(queries: CaseQueries) -> list[object]:
 def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     repository, box, queries = database.cases, database.ballot_box, database.case_queries
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    case = samples.store(database, Stage.AWAITING_DECISION)
-    to_review = samples.store(database, Stage.AWAITING_COUNCIL, "so-y-te")
+    case = samples.store_nomination(database, Stage.AWAITING_DECISION)
+    to_review = samples.store_nomination(database, Stage.AWAITING_COUNCIL, "so-y-te")
     repository.record_round(step := samples.opened_round())
     repository.record_sitting(called := samples.convened((to_review,)))
     snapshots = [_read_cases(queries)]
 
     scored = samples.scored(step.state, "u1", "95.5", "score")
     repository.record_round(samples.dated(scored, add_to_now(days=1)))
-    submitted = samples.drafted((case,)).state
-    for drafted in (samples.drafted((case,)), samples.prepared(submitted)):
+    submitted = samples.build_draft_step((case,)).state
+    for drafted in (samples.build_draft_step((case,)), samples.prepared(submitted)):
         submitted = repository.record_decision(samples.dated(drafted, add_to_now(days=1))).decision
     box.open(BALLOT, "open", add_to_now(days=1))
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
@@ -158,7 +158,7 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     box.cast(BALLOT.id, build_officer("u2"), yes, "cast-2", add_to_now(days=2))
     for act in (samples.signed, samples.numbered):
         submitted = repository.record_decision(act(submitted, add_to_now(days=2))).decision
-    cancelling = Cancel(STANDING, "Thiếu hồ sơ")
+    cancelling = Cancel(STANDING_OFFICER, "Thiếu hồ sơ")
     repository.record_sitting(samples.apply_request(called.state, cancelling, "cancel", add_to_now(days=2)))
     snapshots.append(_read_cases(queries))
 
@@ -170,12 +170,12 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
 
 
 def test_a_movement_is_read_as_of_a_day(database):
-    launch = LaunchMovement(STANDING, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
+    launch = LaunchMovement(STANDING_OFFICER, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
     rules = load_rule_packs().packs()[-1]
     begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)
     database.movements.apply_request(begun, launch, "launch", NOW, rules)
     then = database.movements.list_movements()
-    review = ReviewMovement(STANDING, "Tốt")
+    review = ReviewMovement(STANDING_OFFICER, "Tốt")
     database.movements.apply_request(begun, review, "review", add_to_now(days=1), rules)
     assert database.movements.list_movements(_day(0)) == then != database.movements.list_movements()
     assert database.movements.list_movements(_day(-1)) == ()
@@ -190,7 +190,7 @@ def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(data
 
 
 def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):
-    database.cases.record_nomination(samples.proposed())
+    database.cases.record_nomination(samples.build_proposal_step())
     assert list(database.case_queries.find_broken_audit_links()) == []
     run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
     (broken,) = database.case_queries.find_broken_audit_links()

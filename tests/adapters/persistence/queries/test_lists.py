@@ -19,14 +19,16 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.text.alphabet import vietnamese_sort_key
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_act, build_officer
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_act, build_officer
 
 
 @pytest.fixture
 def database_with_returns(database: Database) -> Database:
     """Five returned dossiers, due at different times, two without a limit."""
     for number, days in enumerate((3, None, 1, 2, None)):
-        case = samples.store(database, NominationStage.IN_BLOC, f"u{number}", proposed_at=add_to_now(minutes=number))
+        case = samples.store_nomination(
+            database, NominationStage.IN_BLOC, f"u{number}", proposed_at=add_to_now(minutes=number)
+        )
         due_at = add_to_now(days=days) if days is not None else None
         samples.send_back(database, case, add_to_now(hours=10 - number), due_at)
     return database
@@ -78,14 +80,14 @@ def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(database_
     assert _units(database_with_returns, NominationFilter(unit_ids=("u1", "u4"))) == "14"
     assert _units(database_with_returns, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
     assert _units(database_with_returns, NominationFilter(awaits=(build_officer("u3"), NOW))) == "3"
-    assert _units(database_with_returns, NominationFilter(awaits=(STANDING, NOW))) == ""
+    assert _units(database_with_returns, NominationFilter(awaits=(STANDING_OFFICER, NOW))) == ""
     _withdraw(database_with_returns, "u3")
     assert _units(database_with_returns, NominationFilter(is_open=True)) == "0124"
     assert _units(database_with_returns, NominationFilter(late=add_to_now(days=9))) == "02"
 
 
 def test_stages_and_facets_are_counted(database_with_returns):
-    database_with_returns.cases.record_nomination(samples.proposed("new", 2024))
+    database_with_returns.cases.record_nomination(samples.build_proposal_step("new", 2024))
     now = add_to_now(days=1, hours=1)
     assert database_with_returns.case_queries.count_cases_by_stage(NominationFilter(), now) == {
         NominationStage.RETURNED: StageCount(5, 1),

@@ -11,7 +11,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote
-from tests.adapters.persistence.samples import NOW, add_to_now, convened, opened_round, store, unit_ballot
+from tests.adapters.persistence.samples import NOW, add_to_now, convened, opened_round, store_nomination, unit_ballot
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:
@@ -36,7 +36,7 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(d
 
 
 def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
-    listed = tuple(store(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
+    listed = tuple(store_nomination(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
     step = convened(listed)
     database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)

@@ -27,10 +27,10 @@ def sample_database(database: Database) -> Database:
         session.add(to_row(name, UnitNameRow, unit_id="ban-dan-toc"))
     database.accounts.save_account(Account("hanh", "hanh", "Nguyễn Thị Hạnh"), None)
     database.cases.record_round(samples.opened_round())
-    council = samples.store(database, NominationStage.AWAITING_COUNCIL)
-    signing = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
+    council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
+    signing = samples.store_nomination(database, NominationStage.AWAITING_DECISION, "so-y-te")
     database.cases.record_sitting(samples.convened((council,)))
-    draft = samples.drafted((signing,))
+    draft = samples.build_draft_step((signing,))
     database.cases.record_decision(samples.altered(draft, number="02/QĐ-UBND"))
     return database
 
@@ -73,7 +73,7 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
     assert of_health not in search(sample_database, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
     sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
-    sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING, "k", samples.NOW)
+    sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING_OFFICER, "k", samples.NOW)
     assert of_health in search(sample_database, "tôn giáo")
 
 

@@ -11,7 +11,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import FLAG, NOW, STANDING, add_to_now, build_actor
+from tests.adapters.persistence.samples import FLAG, NOW, STANDING_OFFICER, add_to_now, build_actor
 
 APPRAISE = "pass_appraisal"
 
@@ -21,7 +21,7 @@ def database_with_tasks(database: Database) -> Database:
     """Three appraisals, the second late and with an agency asked; then one to put on a list."""
     consultation = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, add_to_now(days=9))
     for number, due in enumerate((3, -1, 2)):
-        samples.store(
+        samples.store_nomination(
             database,
             NominationStage.IN_APPRAISAL,
             f"u{number}",
@@ -29,12 +29,12 @@ def database_with_tasks(database: Database) -> Database:
             stage_since=add_to_now(hours=-number),
             consultations=(consultation,) if number == 1 else (),
         )
-    samples.store(database, NominationStage.AWAITING_COUNCIL, "u3")
+    samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, "u3")
     return database
 
 
 def units(database: Database, filters: TodoCategory = TodoCategory(), **options: object) -> str:
-    found = database.case_queries.list_todos(STANDING, NOW, filters, **options)  # type: ignore[arg-type]
+    found = database.case_queries.list_todos(STANDING_OFFICER, NOW, filters, **options)  # type: ignore[arg-type]
     return "".join(one.case.unit_id[1:] for one in found if one.case)
 
 
@@ -52,7 +52,7 @@ def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
 
 
 def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
-    first, *_, last = database_with_tasks.case_queries.list_todos(STANDING, NOW)
+    first, *_, last = database_with_tasks.case_queries.list_todos(STANDING_OFFICER, NOW)
     assert (first.agencies, last.agencies) == ((), ("so-thue",))
     (agency_task,) = database_with_tasks.case_queries.list_todos(
         build_actor("x", (Role.AGENCY_OFFICER, "so-thue")), NOW
@@ -62,7 +62,7 @@ def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
 
 
 def test_parts_of_a_queue_are_counted(database_with_tasks):
-    sorts = database_with_tasks.case_queries.count_by_category(STANDING, NOW + timedelta(minutes=1))
+    sorts = database_with_tasks.case_queries.count_by_category(STANDING_OFFICER, NOW + timedelta(minutes=1))
     assert sorts == {
         TodoCategory(APPRAISE, FLAG, is_unassigned=True): 2,
         TodoCategory(APPRAISE, FLAG, is_late=True, is_asked=True, is_unassigned=True): 1,

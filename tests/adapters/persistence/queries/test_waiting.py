@@ -74,7 +74,7 @@ def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(dat
     database.cases.record_round(opened)
     returned = []
     for year in (2023, 2024):
-        proposed = samples.proposed("u1", year)
+        proposed = samples.build_proposal_step("u1", year)
         database.cases.record_nomination(proposed)
         returned.append(samples.send_back(database, proposed.state).chain)
 

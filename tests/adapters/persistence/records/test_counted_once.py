@@ -55,7 +55,7 @@ def test_each_period_is_rewarded_once(office, kind):
 def test_each_period_is_reserved_by_itself(database):
     office = PeopleOffice.open(database)
     first, _ = (office.appraise(propose_period(office, year, year)) for year in (2023, 2025))
-    office.done(first, Withdraw(office.actor(UNIT), "Rút"))
+    office.record_request(first, Withdraw(office.actor(UNIT), "Rút"))
     overlapping = propose_period(office, 2024, 2025)
     assert judge(office, overlapping).evidence.achievement_used_by == "a.2025.2025"
     with pytest.raises(AchievementRewarded, match=r"a\.2025\.2025"):
@@ -99,7 +99,7 @@ def propose_merit(office, record_id, award_id=MERIT, year=2025, **fields):
 
 
 def pass_as_judged(office, case, judgement=None):
-    return office.done(
+    return office.record_request(
         case, PassAppraisal(office.actor("so-noi-vu"), "Đạt", judgement=judgement or judge(office, case))
     )
 
@@ -147,7 +147,7 @@ def test_an_appraisal_that_is_undone_frees_what_it_counted(earlier_office):
     add_inventor(office, "a", first="provincial", second="provincial")
     case = pass_as_judged(office, propose_merit(office, "a"))
     before = office.database.cases.nomination_before(case)
-    office.done(case, TakeBack(office.actor("so-noi-vu"), "Nhầm", before=before))
+    office.record_request(case, TakeBack(office.actor("so-noi-vu"), "Nhầm", before=before))
     assert pass_as_judged(office, propose_merit(office, "a", FIGHTER)).counted_initiatives == ("first",)
 
 

@@ -41,23 +41,25 @@ from suyton.domain.rules.terms import Station, SubjectKind
 from suyton.domain.units.organisation import Unit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.records.samples import UNIT
-from tests.adapters.persistence.samples import NOW, STANDING, apply_request, build_act, move, store
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, apply_request, build_act, move, store_nomination
 from tests.fixtures.province import load_rule_packs
 
 CHAIN = f"subject:{UNIT}"
 
 
 def passed(case: Nomination) -> Step[Nomination]:
-    return nomination.apply_nomination_act(case, NominationAct.PASS_APPRAISAL, build_act(f"pass-{case.id}", STANDING))
+    return nomination.apply_nomination_act(
+        case, NominationAct.PASS_APPRAISAL, build_act(f"pass-{case.id}", STANDING_OFFICER)
+    )
 
 
-def in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
-    return store(database, NominationStage.IN_APPRAISAL, id=id_, **claimed)
+def store_in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
+    return store_nomination(database, NominationStage.IN_APPRAISAL, id=id_, **claimed)
 
 
-def let_pass(database: Database, case: Nomination) -> Nomination:
+def record_passed_appraisal(database: Database, case: Nomination) -> Nomination:
     step = passed(case)
     database.cases.record_nomination(step)
     return step.state
@@ -84,7 +86,7 @@ def apply_signal(case: Nomination, list_act: ListAct) -> Step[Nomination]:
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):
-    step = awarded(store(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
+    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
     first = database.cases.record_nomination(step)
     assert database.cases.record_nomination(step) == first
     (honour,) = database.subject_records.record(UNIT).honours
@@ -101,12 +103,14 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
     for id_, unit_name in ((UNIT, "Ban Dân tộc"), ("so-y-te", "Sở Y tế")):
         database.organisation.save_unit(Unit(id_, unit_name))
     nominee = {"home_unit_id": "so-y-te", "subject_id": subject_id, "subject_name": name, "achievement_id": "lu"}
-    case = let_pass(database, in_appraisal(database, "first", **nominee))
+    case = record_passed_appraisal(database, store_in_appraisal(database, "first", **nominee))
     own = nominee | {"home_unit_id": ""}
     with pytest.raises(AchievementRewarded):
-        let_pass(database, store(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own))
+        record_passed_appraisal(
+            database, store_nomination(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own)
+        )
 
-    step = awarded(store(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
+    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
     database.cases.record_nomination(step)
     subjects = database.subject_records.list_distinct_subjects([UNIT, case.home_unit_id], with_people=True)
     records = database.subject_records.read_records(subjects)
@@ -117,7 +121,7 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
 
 
 def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
-    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
+    case = store_nomination(database, NominationStage.AWAITING_UNIT_DECISION)
     own = RecordUnitDecision(samples.build_officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
     database.cases.record_nomination(apply_request(case, own, "own"))
     (honour,) = database.subject_records.record(UNIT).honours
@@ -125,7 +129,7 @@ def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
 
 
 def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
-    case = store(database, NominationStage.IN_SIGNING, achievement_id="lu-2023")
+    case = store_nomination(database, NominationStage.IN_SIGNING, achievement_id="lu-2023")
     step = awarded(case)
     database.cases.record_nomination(step)
     off = cancelled(step.state)
@@ -136,11 +140,11 @@ def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
     tags = [hashed.entry.tag for hashed in database.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["decision:honour:granted", "decision:honour:annulled"]
     assert list(database.case_queries.find_broken_audit_links()) == []
-    let_pass(database, in_appraisal(database, "again", achievement_id="lu-2023"))
+    record_passed_appraisal(database, store_in_appraisal(database, "again", achievement_id="lu-2023"))
 
 
 def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_same(database):
-    case = store(database, NominationStage.AWARDED)
+    case = store_nomination(database, NominationStage.AWARDED)
     run_sql(database, "DELETE FROM facts")
     database.cases.record_nomination(cancelled(case))
     assert database.case_queries.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
@@ -148,7 +152,7 @@ def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_sam
 
 
 def test_a_person_has_a_record_from_the_first_proposal_on(database):
-    store(
+    store_nomination(
         database,
         NominationStage.IN_BLOC,
         subject_kind=SubjectKind.INDIVIDUAL,
@@ -160,26 +164,26 @@ def test_a_person_has_a_record_from_the_first_proposal_on(database):
 
 
 def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
-    case = store(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
+    case = store_nomination(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
     list_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
     database.cases.record_nomination(apply_signal(case, list_act))
     assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
 
 
 def test_a_name_printed_for_a_unit_does_not_rename_its_record(database):
-    case = store(database, NominationStage.IN_SIGNING, subject_name="Ban Dân tộc tỉnh")
+    case = store_nomination(database, NominationStage.IN_SIGNING, subject_name="Ban Dân tộc tỉnh")
     database.cases.record_nomination(awarded(case))
     assert database.subject_records.subject(UNIT).name == "Ban Dân tộc"
 
 
 def test_a_unit_cannot_put_forward_whom_another_unit_has_on_record(database):
     person = {"subject_id": "nguyen-van-a", "subject_name": "Nguyễn Văn A"}
-    store(database, NominationStage.IN_BLOC, **person)
+    store_nomination(database, NominationStage.IN_BLOC, **person)
     with pytest.raises(SubjectElsewhere):
-        store(database, NominationStage.IN_BLOC, "so-y-te", **person)
+        store_nomination(database, NominationStage.IN_BLOC, "so-y-te", **person)
     database.organisation.save_unit(Unit("so-y-te", "Sở Y tế"))
     with pytest.raises(SubjectElsewhere):
-        store(database, NominationStage.IN_BLOC, id="n-2", subject_id="so-y-te", subject_name="X")
+        store_nomination(database, NominationStage.IN_BLOC, id="n-2", subject_id="so-y-te", subject_name="X")
     assert database.subject_records.subject("nguyen-van-a").unit_id == UNIT
 
 
@@ -195,12 +199,12 @@ each_use = pytest.mark.parametrize("use", USES)
 @each_use
 def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
     claimed, refusal = USES[use]
-    first = in_appraisal(database, "n-1", **claimed)
-    second = in_appraisal(database, "n-2", **claimed)
+    first = store_in_appraisal(database, "n-1", **claimed)
+    second = store_in_appraisal(database, "n-2", **claimed)
     step = passed(first)
     assert database.cases.record_nomination(step) == database.cases.record_nomination(step)
     with pytest.raises(refusal, match="n-1"):
-        let_pass(database, second)
+        record_passed_appraisal(database, second)
     assert database.case_queries.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
 
 
@@ -213,9 +217,9 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
     def case(name: str, award_id: str) -> Nomination:
         shared = () if award_id == FORM else (GRASSROOTS, PROVINCIAL)
         claimed = {"initiatives": ("sk-1",), "shares_initiatives_with": shared}
-        return in_appraisal(database, name, award_id=award_id, **claimed)
+        return store_in_appraisal(database, name, award_id=award_id, **claimed)
 
-    first = let_pass(database, case("n-1", had))
+    first = record_passed_appraisal(database, case("n-1", had))
     second = passed(case("n-2", asked))
     if FORM in (had, asked):
         with pytest.raises(InitiativeUsed, match="n-1"):
@@ -225,7 +229,7 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
 
 
 def refused(case: Nomination) -> Step[Nomination]:
-    return apply_request(case, Refuse(STANDING, "Chưa đủ tiêu chuẩn"), "no")
+    return apply_request(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"), "no")
 
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
@@ -237,46 +241,46 @@ def withdrawn(case: Nomination) -> Step[Nomination]:
 @pytest.mark.parametrize("end", [refused, withdrawn])
 def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
     claimed, _ = USES[use]
-    first = let_pass(database, in_appraisal(database, "n-1", **claimed))
+    first = record_passed_appraisal(database, store_in_appraisal(database, "n-1", **claimed))
     database.cases.record_nomination(end(first))
-    let_pass(database, in_appraisal(database, "n-2", **claimed))
+    record_passed_appraisal(database, store_in_appraisal(database, "n-2", **claimed))
     assert database.case_queries.get_nomination("n-2").stage is NominationStage.AWAITING_COUNCIL
 
 
 def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
-    case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
-    back = move(database, case, NominationAct.RETURN, build_act("b", STANDING, reason="Thiếu"))
-    other = in_appraisal(database, "n-2", initiatives=("sk-1",))
+    case = record_passed_appraisal(database, store_in_appraisal(database, "n-1", initiatives=("sk-1",)))
+    back = move(database, case, NominationAct.RETURN, build_act("b", STANDING_OFFICER, reason="Thiếu"))
+    other = store_in_appraisal(database, "n-2", initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed):
-        let_pass(database, other)
+        record_passed_appraisal(database, other)
     again = move(database, back, NominationAct.RESUBMIT, build_act("again", samples.build_officer(UNIT)))
-    move(database, again, NominationAct.PASS_APPRAISAL, build_act("pass-2", STANDING))
+    move(database, again, NominationAct.PASS_APPRAISAL, build_act("pass-2", STANDING_OFFICER))
 
 
 def test_an_awarded_case_is_named_with_its_decision(database):
-    case = let_pass(database, in_appraisal(database, "n-1", initiatives=("sk-1",)))
+    case = record_passed_appraisal(database, store_in_appraisal(database, "n-1", initiatives=("sk-1",)))
     ready = replace(case, stage=NominationStage.IN_SIGNING)
     database.cases.record_nomination(awarded(ready))
-    other = in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
+    other = store_in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed, match="2051/QĐ-UBND"):
-        let_pass(database, other)
+        record_passed_appraisal(database, other)
 
 
 def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(database):
     deed = {"achievement_id": "lu-2023"}
-    cases = [store(database, NominationStage.IN_APPRAISAL, unit, **deed) for unit in (UNIT, "so-y-te")]
+    cases = [store_nomination(database, NominationStage.IN_APPRAISAL, unit, **deed) for unit in (UNIT, "so-y-te")]
     for case in cases:
-        let_pass(database, case)
+        record_passed_appraisal(database, case)
     stored = [database.case_queries.get_nomination(case.id) for case in cases]
     assert [(one.stage, one.achievement_id) for one in stored] == [(NominationStage.AWAITING_COUNCIL, "lu-2023")] * 2
 
 
 def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database):
     cases = [
-        store(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
+        store_nomination(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
         for unit in ("so-y-te", UNIT, "so-giao-duc")
     ]
-    through, errors = race([partial(database.cases.record_nomination, passed(case)) for case in cases])
+    through, errors = run_concurrently([partial(database.cases.record_nomination, passed(case)) for case in cases])
     assert len(through) == 1
     assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
     stages = [database.case_queries.get_nomination(case.id).stage for case in cases]
@@ -287,8 +291,8 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     """A pending request is no honour, and a refusal frees the facts that the case used."""
     for unit, granted in ((UNIT, True), ("so-y-te", False)):
         route = (Station.APPRAISAL, Station.FORWARDING)
-        forwarded = store(database, NominationStage.FORWARDED, unit, route=route)
-        answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
+        forwarded = store_nomination(database, NominationStage.FORWARDED, unit, route=route)
+        answer = RecordHigherDecision(STANDING_OFFICER, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
         step = apply_request(forwarded, answer, f"answer-{unit}")
         database.cases.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
@@ -296,7 +300,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     with pytest.raises(Unknown):
         database.subject_records.record("so-y-te")
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
-    again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
+    again = RecordHigherDecision(STANDING_OFFICER, True, "1235/QĐ-TTg", date(2023, 9, 2))
     wrongly = database.case_queries.get_nomination(honour.nomination_id)
     database.cases.record_nomination(apply_request(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
@@ -328,10 +332,12 @@ OWN_DECISION = RecordUnitDecision(samples.build_officer(UNIT), "12/QĐ-BDT", dat
 
 
 def test_only_a_corrected_name_renames_the_record(database):
-    first, other = (store(database, NominationStage.AWARDED, id=id_, year=2020 + int(id_), **PERSON) for id_ in "12")
+    first, other = (
+        store_nomination(database, NominationStage.AWARDED, id=id_, year=2020 + int(id_), **PERSON) for id_ in "12"
+    )
     record_signal(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
     for request in (
-        KeepDossier(STANDING, date(2020, 1, 1), "Tòa yêu cầu"),
+        KeepDossier(STANDING_OFFICER, date(2020, 1, 1), "Tòa yêu cầu"),
         DestroyDossier(samples.CLERK, "Hết hạn", date.min),
     ):
         other = record(database, other, request)
@@ -339,29 +345,29 @@ def test_only_a_corrected_name_renames_the_record(database):
 
 
 def test_a_name_put_right_in_a_new_proposal_reaches_the_record(database):
-    case = store(database, NominationStage.WITHDRAWN, **PERSON)
+    case = store_nomination(database, NominationStage.WITHDRAWN, **PERSON)
     again = replace(case, subject_name="Nguyễn Văn A")
     move(database, again, NominationAct.PROPOSE, build_act("again", samples.build_officer(UNIT)))
     assert database.subject_records.subject("a").name == "Nguyễn Văn A"
 
 
 def test_an_undone_decision_leaves_no_cancelled_honour(database):
-    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
+    case = store_nomination(database, NominationStage.AWAITING_UNIT_DECISION)
     record(database, case, OWN_DECISION, TakeBack(OWN_DECISION.actor))
     assert database.subject_records.record(UNIT).honours == ()
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_an_honour_that_an_undo_restores_keeps_its_day(database):
-    case = store(database, NominationStage.AWAITING_UNIT_DECISION)
-    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
-    record(database, case, OWN_DECISION, *upheld, TakeBack(STANDING))
+    case = store_nomination(database, NominationStage.AWAITING_UNIT_DECISION)
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, True, "Đúng")
+    record(database, case, OWN_DECISION, *upheld, TakeBack(STANDING_OFFICER))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decided_on, honour.cancelled) == (OWN_DECISION.decided_on, False)
 
 
 def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
-    step = awarded(store(database, NominationStage.IN_SIGNING, decision_id="d-1"))
+    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, decision_id="d-1"))
     database.cases.record_nomination(step)
     step = cancelled(step.state)
     database.cases.record_nomination(step)
@@ -375,15 +381,19 @@ def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
 
 
 def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):
-    letter = samples.drafted((store(database, NominationStage.AWAITING_DECISION, id="other"),))
+    letter = samples.build_draft_step((store_nomination(database, NominationStage.AWAITING_DECISION, id="other"),))
     corrected = {"number": "2/TTr", "numbers_before": ("1/TTr",), "dated_on": date(2023, 11, 2)}
     database.cases.record_decision(samples.altered(letter, **corrected))
     sent = {"decision_id": letter.state.id, "decided_at": NOW}
-    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, True, "Đúng")
     stale, current = (
-        record(database, store(database, NominationStage.FORWARDED, id=number, decision_number=number, **sent), *upheld)
+        record(
+            database,
+            store_nomination(database, NominationStage.FORWARDED, id=number, decision_number=number, **sent),
+            *upheld,
+        )
         for number in ("1/TTr", "2/TTr")
     )
     with pytest.raises(ActedOnSince):
-        record(database, stale, TakeBack(STANDING))
-    assert record(database, current, TakeBack(STANDING)).stage is NominationStage.FORWARDED
+        record(database, stale, TakeBack(STANDING_OFFICER))
+    assert record(database, current, TakeBack(STANDING_OFFICER)).stage is NominationStage.FORWARDED

@@ -24,7 +24,7 @@ def awards(database):
     return Awards(database)
 
 
-def found(awards):
+def summarise_violations(awards):
     return [(one.invariant, one.subject) for one in list_violations(awards.database)]
 
 
@@ -71,7 +71,7 @@ def test_a_record_in_use_takes_no_nominee_of_another_kind(awards, kind):
 def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(awards):
     awards.propose(stage=NominationStage.WITHDRAWN)
     person = {"subject_id": PERSON, "subject_name": MISSPELT, "award_id": MERIT}
-    samples.store(awards.database, NominationStage.AWAITING_DECISION, id="n2", **person)
+    samples.store_nomination(awards.database, NominationStage.AWAITING_DECISION, id="n2", **person)
     assert awards.database.subject_records.subject(PERSON).kind is SubjectKind.COLLECTIVE
 
 
@@ -83,18 +83,18 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
     awards.issue(with_recipients(draft, awards.database.cases.recipients_on(draft, NOW)), 10)
     assert awards.case("n2").subject_name == NAME
     assert awards.database.subject_records.subject(PERSON).name == NAME
-    assert found(awards) == []
+    assert summarise_violations(awards) == []
 
 
 def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)
     awards.issue(draft_of(second, 10), 10)
-    assert found(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]
 
 
 def test_a_case_on_the_record_of_another_person_keeps_its_name_and_is_listed(awards):
     awards.grant()
     draft = draft_of(awards.propose("n2", subject_name=OTHER), 10)
     assert [one.name for one in awards.database.cases.recipients_on(draft, NOW)] == [OTHER]
-    assert found(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]
+    assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

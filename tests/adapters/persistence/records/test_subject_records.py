@@ -9,7 +9,7 @@ from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorise
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
 from tests.adapters.persistence.records.samples import EXCELLENT
-from tests.adapters.persistence.samples import NOW, STANDING, add_to_now, build_actor, build_officer
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_actor, build_officer
 
 UNIT = "ban-dan-toc"
 OFFICER = build_officer(UNIT)
@@ -29,12 +29,12 @@ def test_a_declared_fact_counts_only_once_it_is_confirmed(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, PAPER, OFFICER, "k1", NOW)
     assert records.record(UNIT).ratings == ()
-    (task,) = database.case_queries.list_user_tasks(STANDING, NOW)
+    (task,) = database.case_queries.list_user_tasks(STANDING_OFFICER, NOW)
     assert (task.subject, task.act, task.title) == (CHAIN, "confirm_fact", "Ban Dân tộc")
-    records.confirm(UNIT, "f1", STANDING, "k2", add_to_now(hours=1))
+    records.confirm(UNIT, "f1", STANDING_OFFICER, "k2", add_to_now(hours=1))
     (rating,) = records.record(UNIT).ratings
     assert (rating.year, rating.level, rating.evidence) == (2022, "excellent", PAPER.sha256)
-    assert database.case_queries.list_user_tasks(STANDING, NOW) == ()
+    assert database.case_queries.list_user_tasks(STANDING_OFFICER, NOW) == ()
     tags = [hashed.entry.tag for hashed in database.case_queries.list_chain_entries(CHAIN)]
     assert tags == ["unit:fact:declared", "standing:fact:confirmed"]
 
@@ -44,11 +44,11 @@ def test_each_act_delivered_twice_is_done_once(database):
     for _ in range(2):
         declared = records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     for _ in range(2):
-        confirmed = records.confirm(UNIT, "f1", STANDING, "k2", add_to_now(hours=1))
+        confirmed = records.confirm(UNIT, "f1", STANDING_OFFICER, "k2", add_to_now(hours=1))
     for _ in range(2):
-        struck = records.strike(UNIT, "f1", "Nhầm năm", STANDING, "k3", add_to_now(hours=2))
+        struck = records.strike(UNIT, "f1", "Nhầm năm", STANDING_OFFICER, "k3", add_to_now(hours=2))
     for _ in range(2):
-        closed = records.close_year(UNIT, 2022, STANDING, "k4", add_to_now(hours=3))
+        closed = records.close_year(UNIT, 2022, STANDING_OFFICER, "k4", add_to_now(hours=3))
     chain = database.case_queries.list_chain_entries(CHAIN)
     receipts = declared, confirmed, struck, closed
     assert [one.hash for one in chain] == [one.hash for one in receipts]
@@ -61,7 +61,7 @@ def test_a_key_belongs_to_one_act_of_one_person(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     with pytest.raises(IdempotencyKeyReused):
-        records.confirm(UNIT, "f1", STANDING, "k1", NOW)
+        records.confirm(UNIT, "f1", STANDING_OFFICER, "k1", NOW)
     with pytest.raises(IdempotencyKeyReused):
         records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k2", NOW)
 
@@ -76,7 +76,7 @@ def test_what_is_refused_leaves_nothing_behind(database):
     with pytest.raises(Unknown):
         records.declare("nobody", "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     with pytest.raises(Unknown):
-        records.confirm(UNIT, "f9", STANDING, "k1", NOW)
+        records.confirm(UNIT, "f9", STANDING_OFFICER, "k1", NOW)
     assert database.case_queries.list_chain_entries(CHAIN) == ()
     assert records.file(UNIT).facts == ()
 
@@ -96,13 +96,13 @@ def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database):
 
 def test_a_fact_is_confirmed_or_struck_once_and_a_year_closed_once(database):
     records = database.subject_records
-    records.declare(UNIT, "f1", EXCELLENT, None, STANDING, "k1", NOW)
-    records.confirm(UNIT, "f1", STANDING, "k2", NOW)
+    records.declare(UNIT, "f1", EXCELLENT, None, STANDING_OFFICER, "k1", NOW)
+    records.confirm(UNIT, "f1", STANDING_OFFICER, "k2", NOW)
     with pytest.raises(WrongStage):
-        records.confirm(UNIT, "f1", STANDING, "k3", NOW)
-    records.strike(UNIT, "f1", "Nhầm", STANDING, "k4", NOW)
+        records.confirm(UNIT, "f1", STANDING_OFFICER, "k3", NOW)
+    records.strike(UNIT, "f1", "Nhầm", STANDING_OFFICER, "k4", NOW)
     with pytest.raises(WrongStage):
-        records.strike(UNIT, "f1", "Nhầm", STANDING, "k5", NOW)
-    records.close_year(UNIT, 2022, STANDING, "k6", NOW)
+        records.strike(UNIT, "f1", "Nhầm", STANDING_OFFICER, "k5", NOW)
+    records.close_year(UNIT, 2022, STANDING_OFFICER, "k6", NOW)
     with pytest.raises(WrongStage):
-        records.close_year(UNIT, 2022, STANDING, "k7", NOW)
+        records.close_year(UNIT, 2022, STANDING_OFFICER, "k7", NOW)

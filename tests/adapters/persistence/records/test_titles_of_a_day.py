@@ -17,8 +17,8 @@ from tests.adapters.persistence.signing_walk import to_be_numbered, to_be_signed
 
 def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
     """The draft that gives one unit a title with so much money."""
-    case = samples.store(database, NominationStage.AWAITING_DECISION, id=name, year=year)
-    draft = samples.drafted((case,), name)
+    case = samples.store_nomination(database, NominationStage.AWAITING_DECISION, id=name, year=year)
+    draft = samples.build_draft_step((case,), name)
     (one,) = draft.state.recipients
     names = (replace(one, prize_vnd=prize),)
     return samples.altered(draft, is_title=True, recipients=names)
@@ -53,7 +53,7 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     flag = issue(database, title(database, "flag", 8))
     cancelling = samples.altered(
-        samples.drafted((database.case_queries.get_nomination("flag"),), "c-1"),
+        samples.build_draft_step((database.case_queries.get_nomination("flag"),), "c-1"),
         recipients=flag.recipients,
         kind=DecisionKind.CANCEL,
         refers_to=flag.id,

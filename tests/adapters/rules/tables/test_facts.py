@@ -20,15 +20,15 @@ from tests.adapters.rules.tables.table import (
     record_of,
     rows,
 )
-from tests.support.rows import each_of
+from tests.support.rows import check_each_row
 
 ROWS = tuple(rows())
-every_row = each_of({str(row): (row,) for row in ROWS})
+every_row = check_each_row({str(row): (row,) for row in ROWS})
 OF_THE_CLAIM = ("leads", "movement")
 """What the claim brings: until the bloc or the movement has it, no year's end settles it."""
 
 
-def _judged(
+def judge_row(
     row: Row,
     facts: Words,
     *,
@@ -46,7 +46,7 @@ def _judged(
 def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
     for kind in row.kinds:
         for subject in row.subjects:
-            found = _judged(row, row.facts, kind=kind, subject=subject, naming_ground=False)
+            found = judge_row(row, row.facts, kind=kind, subject=subject, naming_ground=False)
             assert found.answer is Answer.ELIGIBLE, (kind, subject)
             assert found.ground_id == row.ground_id, (kind, subject)
 
@@ -54,13 +54,13 @@ def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
 @every_row
 def test_other_facts_that_suffice(row):
     for other in row.also:
-        assert _judged(row, changed(row.facts, other)).answer is Answer.ELIGIBLE, other
+        assert judge_row(row, changed(row.facts, other)).answer is Answer.ELIGIBLE, other
 
 
 @every_row
 def test_facts_that_stand_against_it(row):
     for other in row.against:
-        assert _judged(row, changed(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
+        assert judge_row(row, changed(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
 
 
 @every_row
@@ -68,14 +68,14 @@ def test_no_fact_of_a_ground_may_be_missing(row):
     for fact in row.facts:
         rest = tuple(one for one in row.facts if one != fact)
         expected = Answer.CANNOT_TELL if fact.partition("=")[0] in OF_THE_CLAIM else Answer.NOT_ELIGIBLE
-        assert _judged(row, rest).answer is expected, fact
+        assert judge_row(row, rest).answer is expected, fact
 
 
 @every_row
 def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
     for fact in row.facts:
         rest = tuple(one for one in row.facts if one != fact)
-        found = _judged(row, rest, known=frozenset())
+        found = judge_row(row, rest, known=frozenset())
         assert found.answer is Answer.CANNOT_TELL, fact
         assert any(one.would_change for one in found.findings), fact
 
@@ -84,11 +84,11 @@ def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
 @every_row
 def test_a_ground_is_for_its_own_subjects_and_kinds(row):
     for subject in {kind.value for kind in SubjectKind} - set(row.subjects):
-        assert _judged(row, row.facts, subject=subject).answer is Answer.NOT_ELIGIBLE, subject
+        assert judge_row(row, row.facts, subject=subject).answer is Answer.NOT_ELIGIBLE, subject
     if row.ground_id == REQUIRES:
         return  # the routes alone say which kinds there are
     for kind in {kind.value for kind in CommendationKind} - set(row.kinds):
-        assert _judged(row, row.facts, kind=kind).answer is Answer.NOT_ELIGIBLE, kind
+        assert judge_row(row, row.facts, kind=kind).answer is Answer.NOT_ELIGIBLE, kind
 
 
 def test_every_award_of_every_pack_has_a_table():

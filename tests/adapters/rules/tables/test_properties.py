@@ -28,8 +28,8 @@ from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, Rec
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
 from tests.adapters.rules.tables.table import YEAR, awards, claim_of, get_rulebook, record_of, rows
-from tests.domain.cases import FLAG, NOW, ballot, build_actor, build_nomination, candidate, tally_of
-from tests.support.rows import each_of
+from tests.domain.cases import FLAG, NOW, build_actor, build_ballot, build_nomination, candidate, tally_of
+from tests.support.rows import check_each_row
 
 pytestmark = pytest.mark.slow
 
@@ -46,7 +46,7 @@ def _every_award() -> Iterator[tuple[str, AwardRule]]:
 
 
 EVERY_AWARD = tuple(_every_award())
-on_every_route = each_of(
+on_every_route = check_each_row(
     {
         f"{name}/{route.kind}{'_within' * route.within}": (award, route.stations)
         for name, award in EVERY_AWARD
@@ -69,7 +69,7 @@ def _least(share: Ratio, total: int) -> int:
 
 
 def _counted(rule: BallotRule, total: int, yes: int, no: int) -> Tally:
-    box = ballot((candidate(),), electorate=total, rules={FLAG: replace(rule, quota=None)})
+    box = build_ballot((candidate(),), electorate=total, rules={FLAG: replace(rule, quota=None)})
     return tally_of(box, yes + no, [yes])
 
 
@@ -152,7 +152,7 @@ def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(award
     assert stopped & {A.AWARD, A.FORWARD, A.RECORD_UNIT_DECISION}
 
 
-@each_of({str(row): (row,) for row in rows()})
+@check_each_row({str(row): (row,) for row in rows()})
 def test_a_hold_on_record_blocks_whatever_suffices(row):
     general = {rule.id.value for rule in get_rulebook(row.pack_id).general}
     if "hold" not in general:

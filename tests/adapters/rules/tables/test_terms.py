@@ -6,7 +6,7 @@ from decimal import Decimal
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule
 from suyton.domain.rules.terms import PaperForm, Route, TieRule
 from tests.adapters.rules.tables.table import SINCE_2024, YEAR, Table, awards, get_rulebook, overlays, rows, words
-from tests.support.rows import each_of
+from tests.support.rows import check_each_row
 
 ELECTORATES = (10, 15, 17)
 """N for which the tables say how many votes and how many voters it takes."""
@@ -14,7 +14,7 @@ ELECTORATES = (10, 15, 17)
 WAGE_DAY = date(2024, 7, 1)
 """From this day on the base wage is 2,340,000 VND, at which the tables give the amounts."""
 
-of_every_award = each_of({f"{one[0]}/{one[1]}": one for one in awards()})
+of_every_award = check_each_row({f"{one[0]}/{one[1]}": one for one in awards()})
 
 
 def _name(route: Route) -> str:
@@ -25,13 +25,13 @@ def _in_pack(terms: object, pack_id: str) -> object:
     return terms[pack_id] if isinstance(terms, dict) else terms
 
 
-def _award(pack_id: str, award_id: str, overlay: str = "") -> AwardRule:
+def get_award(pack_id: str, award_id: str, overlay: str = "") -> AwardRule:
     return get_rulebook(pack_id, overlay).award(award_id)
 
 
 @of_every_award
 def test_it_is_for_these_subjects_and_this_office_decides(pack_id, award_id, table):
-    award = _award(pack_id, award_id)
+    award = get_award(pack_id, award_id)
     assert {kind.value for kind in award.subjects} == set(words(table["subjects"]))
     assert award.decided_by == _in_pack(table["decided_by"], pack_id)
     if "signed_for_by" in table:
@@ -41,7 +41,7 @@ def test_it_is_for_these_subjects_and_this_office_decides(pack_id, award_id, tab
 
 @of_every_award
 def test_it_goes_by_these_routes_with_these_papers(pack_id, award_id, table):
-    award = _award(pack_id, award_id)
+    award = get_award(pack_id, award_id)
     routes = {_name(route): " ".join(route.stations) for route in award.routes}
     assert routes == table["routes"]
     kinds = {route.kind for route in award.routes}
@@ -51,7 +51,7 @@ def test_it_goes_by_these_routes_with_these_papers(pack_id, award_id, table):
 
 @of_every_award
 def test_it_takes_so_many_votes_and_voters(pack_id, award_id, table):
-    award = _award(pack_id, award_id)
+    award = get_award(pack_id, award_id)
     assert award.begins_in_bloc is ("bloc" in table)
     if "bloc" in table:
         _agree(award.bloc_ballot, table["bloc"])
@@ -71,7 +71,7 @@ def _agree(rule: BallotRule, table: Table) -> None:
 @of_every_award
 def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
     rulebook = get_rulebook(pack_id)
-    prizes = {prize.subject.value: prize.multiple for prize in _award(pack_id, award_id).prizes}
+    prizes = {prize.subject.value: prize.multiple for prize in get_award(pack_id, award_id).prizes}
     assert set(prizes) == set(table["prizes"])
     if prizes:
         (wage,) = (one.vnd for one in rulebook.base_wages if one.valid_from == WAGE_DAY)
@@ -81,13 +81,13 @@ def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
 
 @of_every_award
 def test_its_dossier_is_in_time_until_this_day(pack_id, award_id, table):
-    cut_off = _award(pack_id, award_id).cut_off
+    cut_off = get_award(pack_id, award_id).cut_off
     assert (cut_off and cut_off.day_of(YEAR)) == table.get("cut_off_of_2024")
 
 
-@each_of({str(row): (row,) for row in rows()})
+@check_each_row({str(row): (row,) for row in rows()})
 def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
-    award = _award(row.pack_id, row.award_id)
+    award = get_award(row.pack_id, row.award_id)
     assert award.evidence(row.ground_id) == row.papers
     grounds = {ground.id: ground for ground in award.grounds}
     if row.ground_id in grounds:
@@ -96,9 +96,11 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
         assert {kind.value for kind in ground.subjects} == set(row.subjects)
 
 
-@each_of({f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one) for pack_id in SINCE_2024.split() for one in overlays()})
+@check_each_row(
+    {f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one) for pack_id in SINCE_2024.split() for one in overlays()}
+)
 def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
-    plain, ours = _award(pack_id, award_id), _award(pack_id, award_id, overlay)
+    plain, ours = get_award(pack_id, award_id), get_award(pack_id, award_id, overlay)
     _agree(ours.council_ballot, table["council"])
     if "bloc" in table:
         _agree(ours.bloc_ballot, table["bloc"])

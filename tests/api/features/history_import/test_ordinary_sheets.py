@@ -58,8 +58,8 @@ def test_a_sheet_of_earlier_awards(sqlite_database, language, sheet, values, gue
 @pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("proposals")))
 def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
     monkeypatch.setattr(list_reading.CONTEXT, "say", lambda key: list_reading.WORDING.format_message(language, key))
-    filled = list_reading.read("proposals", build_book(sheet))
-    rows = (row.split("|") for row in list_reading.pick(filled, "subject_name award_id"))
+    filled = list_reading.parse_book("proposals", build_book(sheet))
+    rows = (row.split("|") for row in list_reading.pick_fields(filled, "subject_name award_id"))
     assert sorted(f"{name} {SHORT_NAMES[award_id]}" for name, award_id in rows) == values
     asked = [(one.field, one.text, one.guess) for one in filled.questions if not one.is_name]
     assert [bool(guess) for *_, guess in asked] == [True] * guesses, asked
@@ -68,4 +68,4 @@ def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
 @pytest.mark.parametrize(("cell", "name"), [("x", ""), ("Có", ""), ("Không", ""), ("Sổ điện tử", "Sổ điện tử")])
 def test_a_tick_or_a_denial_is_no_initiative_of_a_proposal(cell, name):
     sheet = f"Họ và tên|Chức vụ|Danh hiệu|Thành tích|Sáng kiến\nLê Văn An|Chuyên viên|CSTĐCS|Số hóa hồ sơ|{cell}"
-    assert list_reading.pick(list_reading.read("proposals", build_book(sheet)), "initiatives") == [name]
+    assert list_reading.pick_fields(list_reading.parse_book("proposals", build_book(sheet)), "initiatives") == [name]

@@ -14,7 +14,7 @@ from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalUnavailable
 from tests.api.callers import API, KINDS, sign_in_client
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.support.papers.plain_papers import build_plain_pdf
 from tests.support.servers.small_portal import SmallPortal
 
@@ -73,7 +73,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
     await office.do(f"{where}/holds", held)
     small = SmallPortal()
-    async with served(small.app) as url:
+    async with serve_app(small.app) as url:
         portal = PublicServicePortal(service.database, access(tmp_path, url))
         monkeypatch.setattr("suyton.adapters.features.portal.progress_reporter.RETRY_DELAY", timedelta())
         small.stumbles_over = NUMBER
@@ -119,7 +119,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     small.file("H03-5", "G22.9", *KINDS)
     small.file("H03-6", "G22.1")
     small.dossiers["H03-6"]["TaiLieuNop"] = "?"
-    async with served(small.app) as url:
+    async with serve_app(small.app) as url:
         portal = PublicServicePortal(service.database, access(tmp_path, url))
         # As the service has put it together, but for where the portal is.
         intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))

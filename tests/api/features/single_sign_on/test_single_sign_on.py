@@ -15,7 +15,7 @@ from api.features.single_sign_on import flow as openid
 from suyton.adapters.persistence.database import Database
 from suyton.process import find_free_port
 from tests.factories.databases import set_up_province
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -72,7 +72,7 @@ async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> Asy
     secret.write_text("a secret")
     file.write_text(FILE.format(issuer=issuer, secret=secret))
     app = await build_app(sqlite_database, tmp_path, sign_in_providers=file, public_url=PUBLIC)
-    async with visit(app, PUBLIC, headers={"accept-language": "vi"}) as browser:
+    async with open_http_client(app, PUBLIC, headers={"accept-language": "vi"}) as browser:
         yield browser
 
 

@@ -77,7 +77,7 @@ async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refuse
 
 
 async def test_a_token_for_the_inbox_opens_nothing_else(staff):
-    assert read_problem(await staff.ask("/nominations")) == (403, "token_narrow")
+    assert read_problem(await staff.get("/nominations")) == (403, "token_narrow")
     assert read_problem(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
 
 
@@ -85,7 +85,7 @@ async def test_nobody_signs_in_to_a_service_account(client, staff):
     credentials = {"login": "phan-mem-can-bo", "password": "program"}
     assert read_problem(await client.post(f"{API}/session", json=credentials)) == (401, "sign_in_refused")
     keeper = await sign_in_client(client, "quan-tri")
-    assert read_problem(await keeper.ask("/people/phan-mem-can-bo/link")) == (404, "unknown")
+    assert read_problem(await keeper.get("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
 async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, office):

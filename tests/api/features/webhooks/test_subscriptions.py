@@ -43,7 +43,7 @@ async def test_administrators_alone_manage_subscriptions(client_without_temporal
     assert secret in page.text, page.text
     client_without_temporal.cookies.clear()
     for path in (here, f"{here}/unsent", f"{here}/secrets"):
-        assert read_problem(await auditor.ask(path)) == (404, "unknown")
+        assert read_problem(await auditor.get(path)) == (404, "unknown")
     assert read_problem(await auditor.act(f"{here}/key", {})) == (404, "unknown")
 
     await admin.do(f"{here}/key", {})

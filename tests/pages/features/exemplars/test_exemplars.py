@@ -20,7 +20,7 @@ from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, read_problem, sign_in_client
 from tests.factories.held_files import HeldFiles
-from tests.factories.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
+from tests.factories.populated import AWARDED, LEADER, MODEL, ROUND_WITH_TABLE, UNIT_WITHOUT_SHEET
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 
 HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"
-UPTAKE = f"{HERE}/uptakes/{AWAITED}"
+UPTAKE = f"{HERE}/uptakes/{UNIT_WITHOUT_SHEET}"
 MOVEMENT = "chuyen-doi-so-2026-2030"
 
 
@@ -50,7 +50,7 @@ async def unit(visitor):
 
 @pytest.fixture
 async def taker(visitor):
-    return await sign_in_client(visitor, AWAITED)
+    return await sign_in_client(visitor, UNIT_WITHOUT_SHEET)
 
 
 async def publish(office, here=HERE, **more):
@@ -58,7 +58,7 @@ async def publish(office, here=HERE, **more):
     return await office.act(f"{here}/publication", {"revision": revision, **more})
 
 
-def awaited(registrar, chain=f"exemplar:{MODEL}"):
+def list_open_tasks(registrar, chain=f"exemplar:{MODEL}"):
     return {(one.act, one.scope_id) for one in registrar.database.case_queries.list_case_tasks(chain)}
 
 
@@ -85,7 +85,7 @@ async def test_anybody_finds_a_model_by_field_year_unit_and_words(visitor, asked
 async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, registrar, office, unit):
     await unit.do(f"{HERE}/consents/end", {"person": "hà thị na"})
     assert [(await visitor.get(one)).status_code for one in (HERE, PUBLIC)] == [404, 404]
-    assert awaited(registrar) == {("write_exemplar", "ban-dan-toc")}
+    assert list_open_tasks(registrar) == {("write_exemplar", "ban-dan-toc")}
     await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
     assert read_problem(await publish(office)) == (409, "consent_missing")
     await unit.do(f"{HERE}/method", METHOD | {"people": []})
@@ -106,7 +106,7 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visito
 
 async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, unit):
     await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
-    assert "không còn" in (await open_as(visitor, AWAITED, "/notices")).words
+    assert "không còn" in (await open_as(visitor, UNIT_WITHOUT_SHEET, "/notices")).words
     for url in (HERE, f"{HERE}/uptake"):
         answer = await visitor.get(url)
         assert (answer.status_code, "không còn được công khai" in answer.text) == (404, True)
@@ -142,7 +142,7 @@ async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, registrar, o
     registrar.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
     assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
     assert registrar.database.case_queries.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
-    assert awaited(registrar, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
+    assert list_open_tasks(registrar, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
 
 
 async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office):
@@ -160,9 +160,9 @@ async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(r
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     url = f"/documents/{proof['sha256']}"
-    assert read_problem(await unit.ask(url)) == (404, "unknown")
+    assert read_problem(await unit.get(url)) == (404, "unknown")
     files = FileAccess(HeldFiles(), registrar.database)
-    for reader in (replace(registrar.actor(AWAITED), account_id="colleague"), registrar.actor("van-thu")):
+    for reader in (replace(registrar.actor(UNIT_WITHOUT_SHEET), account_id="colleague"), registrar.actor("van-thu")):
         assert files.can_read_file(reader, proof["sha256"], registrar.now)
 
 
@@ -172,7 +172,7 @@ async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(registra
     assert read_problem(await unit.act("/exemplars", opening)) == (403, "not_authorised")
     assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
     here = f"/exemplars/{build_exemplar_id(case.id)}"
-    assert read_problem(await taker.ask(here)) == (404, "unknown")
+    assert read_problem(await taker.get(here)) == (404, "unknown")
     assert read_problem(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
     await unit.do(f"{here}/method", METHOD | {"people": []})
     assert read_problem(await publish(office, here)) == (409, "consent_missing")
@@ -185,7 +185,7 @@ async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, regist
     case = registrar.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
     registrar.process(case, NominationAct.CANCEL)
-    assert ((await visitor.get(PUBLIC)).status_code, awaited(registrar)) == (404, set())
+    assert ((await visitor.get(PUBLIC)).status_code, list_open_tasks(registrar)) == (404, set())
     events = await office.read_list("/events", case=f"exemplar:{MODEL}")
     assert [one["type"] for one in events[-2:]] == ["decision:exemplar:corrected", "decision:exemplar:withdrawn"]
     refused = await office.act("/exemplars", TITLE_AND_SECTOR | {"nomination_id": AWARDED})
@@ -214,17 +214,17 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, regis
     assert (await visitor.get(f"{HERE}/papers/{result['proof']['sha256']}")).status_code == 404
     await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
     assert await public_and_counted() == (None, 0)
-    assert awaited(registrar) == {("report_uptake", AWAITED)}
+    assert list_open_tasks(registrar) == {("report_uptake", UNIT_WITHOUT_SHEET)}
 
 
 async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, office, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
     table = AdoptScoreTable(registrar.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
-    registrar.done(registrar.database.case_queries.get_round(BY_TABLE), table)
+    registrar.record_request(registrar.database.case_queries.get_round(ROUND_WITH_TABLE), table)
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
-    await sign_in(visitor, AWAITED)
-    sheet = f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
+    await sign_in(visitor, UNIT_WITHOUT_SHEET)
+    sheet = f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITHOUT_SHEET}"
     assert proof["sha256"] not in (await visitor.get(sheet)).text
     await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     offered = (await open_page(visitor, sheet)).form("submit_self_sheet").value("kept")
@@ -235,7 +235,7 @@ def test_a_unit_is_reminded_once_and_not_before_its_time(registrar):
     reminded = []
     for days in (1, 60, 61):
         registrar.database.exemplars.remind_units_of_due_reports(registrar.now + timedelta(days))
-        notices = registrar.database.case_queries.list_notices(registrar.actor(AWAITED), registrar.now).items
+        notices = registrar.database.case_queries.list_notices(registrar.actor(UNIT_WITHOUT_SHEET), registrar.now).items
         reminded.append([one.code for one in notices].count("uptake_due"))
     assert reminded == [0, 1, 1]
 
@@ -256,7 +256,7 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, o
         await office.do(f"{HERE}/destruction", {})
     else:
         destroy = DestroyDossier(registrar.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
-        registrar.done(queries.get_nomination(AWARDED), destroy)
+        registrar.record_request(queries.get_nomination(AWARDED), destroy)
     notices = queries.list_notices(registrar.actor("ban-dan-toc"), registrar.now)
     left = repr((queries.get_exemplar(MODEL), queries.list_chain_entries(f"exemplar:{MODEL}"), notices))
     assert not [one for one in ("Hà Thị Na", PERSON, "chợ", picture["sha256"]) if one in left]
@@ -291,15 +291,15 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert (await visitor.post(form.action, data=sent)).status_code == 303
     ended = (await open_page(visitor, f"/movements/{MOVEMENT}")).words
     assert ("Hết nhận đăng ký" in page.words, "Hết nhận đăng ký" in ended) == (True, False)
-    assert awaited(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
+    assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
     summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
     case = awarded(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
-    assert awaited(registrar, f"movement:{MOVEMENT}") == set()
+    assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303
-    assert awaited(registrar, f"movement:{MOVEMENT}") == set()
+    assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == set()
     model = registrar.database.case_queries.get_exemplar(build_exemplar_id(case.id))
     assert [(one.before, one.after) for one in model.method.gains] == [(310, 1240), (4.5, 2)]
-    assert awaited(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
+    assert list_open_tasks(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
 async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, office):

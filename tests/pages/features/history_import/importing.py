@@ -10,7 +10,7 @@ HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số 
 ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
 
 
-def paste(*rows, headings=HEADINGS):
+def build_pasted_table(*rows, headings=HEADINGS):
     return "\n".join((headings, *rows)).replace("|", "\t")
 
 
@@ -23,7 +23,9 @@ class Site:
 
     async def send(self, *rows, **body):
         """Import the rows to the end, and return the import's status."""
-        import_id = await self.office.open_case("/history-imports", {"pasted": paste(*rows), **ANSWERS, **body})
+        import_id = await self.office.open_case(
+            "/history-imports", {"pasted": build_pasted_table(*rows), **ANSWERS, **body}
+        )
         finish_running_imports(self.database, self.store)
         return await self.office.read(f"/history-imports/{import_id}")
 

@@ -7,7 +7,7 @@ import pytest
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.history_imports import finish_running_imports
-from tests.pages.features.history_import.importing import ANSWERS, HEADINGS, paste
+from tests.pages.features.history_import.importing import ANSWERS, HEADINGS, build_pasted_table
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
@@ -71,7 +71,7 @@ async def test_the_exceptions_name_the_imported_file_and_both_joined_records(imp
 
 
 async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(importer):
-    body = {"pasted": paste(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
+    body = {"pasted": build_pasted_table(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
     first = {"id": (await importer.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
     assert read_problem(await importer.office.act("/history-imports", body)) == (409, "history_import_running")
     finish_running_imports(importer.database, importer.store)
@@ -103,10 +103,13 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
     unit, auditor = [await sign_in_client(importer.client, login) for login in ("so-y-te", "kiem-toan")]
     for caller in (unit, auditor):
         for path in ("/history-imports", "/history-imports/preview"):
-            assert read_problem(await caller.act(path, {"pasted": paste(*ROWS)})) == (403, "not_authorised")
+            assert read_problem(await caller.act(path, {"pasted": build_pasted_table(*ROWS)})) == (
+                403,
+                "not_authorised",
+            )
     undo = f"/history-imports/{status['id']}/undo", {"reason": "x"}
     assert [(await caller.act(*undo)).status_code for caller in (unit, auditor)] == [404, 403]
-    assert (await unit.ask(f"/documents/{status['file_sha256']}")).status_code == 404
+    assert (await unit.get(f"/documents/{status['file_sha256']}")).status_code == 404
     assert await unit.read_list("/history-imports") == []
     assert (await unit.read("/statistics/imported-awards", year=2019))["awards"] == {}
 
@@ -124,7 +127,7 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
     ],
 )
 async def test_a_wrong_cell_is_named_and_nothing_is_imported(importer, row, error):
-    body = {"pasted": paste(ROWS[0], row)}
+    body = {"pasted": build_pasted_table(ROWS[0], row)}
     assert (await importer.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
     assert read_problem(await importer.office.act("/history-imports", body)) == (422, "list_faulty")
 

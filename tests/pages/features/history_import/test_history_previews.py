@@ -17,7 +17,7 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import SubjectKind
 from tests.factories.history_imports import finish_running_imports
-from tests.pages.features.history_import.importing import paste
+from tests.pages.features.history_import.importing import build_pasted_table
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
@@ -27,7 +27,7 @@ PREVIEW = "/history-imports/preview"
 
 
 def paste_list_of(unit):
-    return paste(
+    return build_pasted_table(
         "Họ tên|Ngày sinh|Đơn vị|Năm|Danh hiệu|Mục", "Lê Văn An|1970|Tổ 1|2021|Loại A|5/QĐ", headings=unit
     ).replace("5/QĐ", "05")
 
@@ -60,7 +60,7 @@ def list_long_rows(count):
 
 async def test_every_row_of_a_long_list_can_be_found(importer):
     rows = [*list_long_rows(150), *["Lê Văn An|2020|Không xét"] * 130]
-    body = {"pasted": paste(*rows, headings="Họ và tên|Năm|Danh hiệu")}
+    body = {"pasted": build_pasted_table(*rows, headings="Họ và tên|Năm|Danh hiệu")}
 
     async def list_numbers(**wanted):
         return [row["number"] for row in (await importer.office.do(PREVIEW, body | wanted))["tables"][0]["rows"]]
@@ -82,7 +82,7 @@ async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_pr
     monkeypatch.delattr(history_import, "check_history_spreadsheet")
     await sign_in(importer.client, "so-noi-vu")
     form = (await open_page(importer.client, "/history-imports")).form("import_history")
-    file = "cu.tsv", paste(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
+    file = "cu.tsv", build_pasted_table(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
     try:
         answer = await importer.client.post(
             form.action, data=form.untouched | {"review": "first"}, files={"paper:history_list": file}
@@ -120,7 +120,7 @@ def store_import(importer, text, rows):
 
 async def test_an_earlier_import_is_read_again_compared_undone_and_imported_again(importer):
     people = "Hoàng Thị Lan|16/04/75|Sở Y tế|2023", "Hoàng Thị Lan|15/08/90|Sở Y tế|2024", "Lê Văn An||Sở Y tế|2025"
-    import_as_version_1_1_did(importer, paste(*(f"{one}|LĐTT||||" for one in people)))
+    import_as_version_1_1_did(importer, build_pasted_table(*(f"{one}|LĐTT||||" for one in people)))
     differences = (await importer.office.do(PREVIEW, {"again": "h-old"}))["differences"]
     assert [(one["label"][:4], "1990" in one["names"], one["names"][-4:]) for one in differences] == [
         ("In t", False, "2023"),
@@ -143,7 +143,7 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
 
 
 async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(importer):
-    pasted = paste(
+    pasted = build_pasted_table(
         "Lê Văn An, Sở Y tế|2011|Bằng khen|QĐ 12 của Tòa án tối cao",
         "Lê Văn Ba, Sở Y tế|2011|LĐTT|QĐ 13 của Trạm Nà Pài",
         "Bà Vi Thị Nhàn (Thu Nhàn, Hồng Nhàn), Chuyên viên, Sở Tài chính|2011|LĐTT|",
@@ -182,7 +182,9 @@ async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_
 
 
 async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(importer):
-    pasted = paste("Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu")
+    pasted = build_pasted_table(
+        "Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu"
+    )
     mapping = {"tables": [{"columns": {"B": "birth"}}]}
     status = await importer.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
     differences = (await importer.office.do(PREVIEW, {"again": status["id"]}))["differences"]
@@ -193,7 +195,9 @@ async def test_reading_again_starts_from_the_imports_years_and_without_its_choic
 
 
 async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(importer):
-    pasted = paste("Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu")
+    pasted = build_pasted_table(
+        "Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu"
+    )
     body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
     rows = (await importer.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
     assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]
@@ -201,7 +205,9 @@ async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding
 
 async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(importer):
     rows = (f"Lò Thanh Long|Sở Y tế|2023|Sổ điện tử|{scope}" for scope in ("Cấp cơ sở", "Cấp tỉnh"))
-    status = await importer.send(pasted=paste(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận"))
+    status = await importer.send(
+        pasted=build_pasted_table(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận")
+    )
     records = importer.database.subject_records
     _, person = records.subjects_of("so-y-te")
     assert sorted(one.scope for one in records.record(person.id).initiatives) == ["grassroots", "provincial"]

@@ -10,7 +10,7 @@ from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
@@ -24,11 +24,11 @@ def recorded(app):
 
 
 @pytest.fixture
-async def clerk(app, recorded):
+async def recording_visitor(app, recorded):
     """A client of the whole application, whose proposals are noted instead of being sent."""
     container = app.state.container  # monkeypatch would delete it afterwards, not restore it
     app.state.container = with_recorded_acts(app, recorded).state.container
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         yield client
     app.state.container = container
 
@@ -93,13 +93,13 @@ async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_with
     assert preview["is_ready"]
 
 
-async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_one_pass(clerk, recorded):
+async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_one_pass(recording_visitor, recorded):
     title, refusal = "Đề nghị tặng Giấy khen", "Để lại năm sau"
     rows = ["Tổ bếp\tNấu ăn ngon\tMới lập", "Tổ xe\tLái xe an toàn\tVượt tỷ lệ", f"Tổ vườn\tVườn đẹp\t{refusal}"]
     pasted = "\n".join([title, "Tên tập thể\tThành tích\tKết luận của Hội đồng", *rows])
-    await sign_in(clerk, UNIT)
-    form = (await open_page(clerk, "/proposals/list")).form("propose")
-    page = await clerk.post(form.action, data=form.untouched | {"pasted": pasted, "review": "first"})
+    await sign_in(recording_visitor, UNIT)
+    form = (await open_page(recording_visitor, "/proposals/list")).form("propose")
+    page = await recording_visitor.post(form.action, data=form.untouched | {"pasted": pasted, "review": "first"})
     order = [
         page.text.index(one)
         for one in ('name="table.1.column.A"', 'id="titles"', 'id="remarks"', 'name="table.1.rows" value="3"')
@@ -112,13 +112,13 @@ async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_on
         "Tập thể lao động tiên tiến" if one.startswith("title_award_id") else "" for one in form.untouched["question"]
     ]
     changes = {"taken": [title, "Mới lập"], "answer": answers, "review": "first"}
-    form = read_page((await clerk.post(form.action, data=form.untouched | changes)).text).form("propose")
+    form = read_page((await recording_visitor.post(form.action, data=form.untouched | changes)).text).form("propose")
     assert form.untouched["taken"] == [title, "Mới lập"]
     assert ("1 tập thể" in form.text, "Tập thể lao động tiên tiến" in form.untouched["answer"]) == (True, True)
 
 
-async def test_answers_given_once_complete_all_proposals(clerk, recorded):
-    officer = await sign_in_client(clerk, UNIT)
+async def test_answers_given_once_complete_all_proposals(recording_visitor, recorded):
+    officer = await sign_in_client(recording_visitor, UNIT)
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
     rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
     body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
@@ -129,7 +129,7 @@ async def test_answers_given_once_complete_all_proposals(clerk, recorded):
     body["mapping"] = {"answers": answers, "fix_capitals": True}
     assert read_problem(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
     files = {"file": ("a.pdf", build_plain_pdf())}
-    paper = (await clerk.post(f"{API}/documents", files=files, headers=officer.headers)).json()
+    paper = (await recording_visitor.post(f"{API}/documents", files=files, headers=officer.headers)).json()
     preview = (await officer.act("/lists/proposals/preview", body)).json()
     body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
     first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
@@ -185,22 +185,22 @@ async def test_names_are_corrected_on_the_page(client_without_temporal):
     assert "A3: Tên đang viết hoa toàn bộ" in form.text
 
 
-async def test_a_repeated_nominee_is_named_with_the_first_row(clerk):
-    unit = await sign_in_client(clerk, UNIT)
+async def test_a_repeated_nominee_is_named_with_the_first_row(recording_visitor):
+    unit = await sign_in_client(recording_visitor, UNIT)
     rows = ("Tên tập thể, cá nhân\tHình thức đề nghị\tTóm tắt thành tích", *["Khoa Dược\tGiấy khen\tTốt"] * 2)
     [error] = (await unit.do("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
     assert error.startswith("A3: “Khoa Dược” is already in A2")
 
 
-async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(clerk):
-    unit, award = await sign_in_client(clerk, UNIT), "provincial_certificate_of_merit"
+async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(recording_visitor):
+    unit, award = await sign_in_client(recording_visitor, UNIT), "provincial_certificate_of_merit"
     rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Lò Văn An", "Lò Văn Ba"))
     body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
     [question] = [
         one for one in (await unit.do("/lists/proposals/preview", body))["questions"] if one["field"] == "ground_id"
     ]
-    await sign_in(clerk, UNIT)
-    form = await open_page(clerk, f"/proposals?unit_id={UNIT}&award_id={award}&subject_kind=individual")
+    await sign_in(recording_visitor, UNIT)
+    form = await open_page(recording_visitor, f"/proposals?unit_id={UNIT}&award_id={award}&subject_kind=individual")
     assert form.form("propose").untouched["ground_id"] == ["person_achievements"]
     assert (question["text"].split()[-1], question["rows"]) == ("person_achievements", 2)
 
@@ -213,8 +213,8 @@ async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(c
     assert other != question["guess"]
 
 
-async def test_births_of_nominees_are_shown_as_they_will_be_stored(clerk):
-    unit = await sign_in_client(clerk, UNIT)
+async def test_births_of_nominees_are_shown_as_they_will_be_stored(recording_visitor):
+    unit = await sign_in_client(recording_visitor, UNIT)
     births = {"An": "4/16/1975", "Ba": "8/3/1990", "Tư": "16 Apr 1975", "Năm": "27500", "Sáu": "xưa"}
     rows = (f"Lò Văn {name}\t{birth}\tBác sĩ\tGiấy khen\tTốt" for name, birth in births.items())
     body = {"pasted": "\n".join(("Họ tên\tNgày sinh\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
@@ -246,8 +246,8 @@ async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays
     assert (preview["is_ready"], preview["tables"][0]["rows"][2]["entries"][0]["parent"]) == (True, "Sở Y tế")
 
 
-async def test_namesakes_with_different_posts_are_counted_and_marked_as_two(clerk):
-    unit = await sign_in_client(clerk, UNIT)
+async def test_namesakes_with_different_posts_are_counted_and_marked_as_two(recording_visitor):
+    unit = await sign_in_client(recording_visitor, UNIT)
     rows = (f"Quàng Thị Oẳn\t{post}\tGiấy khen\tTốt" for post in ("Bác sĩ", "Điều dưỡng"))
     body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
     preview = await unit.do("/lists/proposals/preview", body)

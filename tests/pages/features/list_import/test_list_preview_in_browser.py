@@ -4,9 +4,9 @@ import pytest
 from playwright.async_api import expect
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.fixtures.browser import window
+from tests.fixtures.browser import open_window
 from tests.pages.live_service import UNIT, Person
-from tests.pages.signing_in import enter
+from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -20,7 +20,7 @@ SUMMARY = "Hoàn thành xuất sắc nhiệm vụ; giải quyết 100 hồ sơ �
 async def preview_twelve(page):
     rows = ([f"Bà Lò Thị {name}", *cells, SUMMARY] for name, *cells in zip(NAMES, POSTS, AWARDS, strict=True))
     content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"], *rows)
-    await enter(page, UNIT)
+    await sign_in_browser(page, UNIT)
     await page.goto("/proposals/list")
     file = {"name": "a.xlsx", "mimeType": "application/octet-stream", "buffer": content}
     await page.locator('[name="paper:proposal_list"]').set_input_files(file)
@@ -29,7 +29,7 @@ async def preview_twelve(page):
 
 
 async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answered_in_their_rows(browser, live_site):
-    async with window(browser, live_site.base_url, width=1366, height=768) as page:
+    async with open_window(browser, live_site.base_url, width=1366, height=768) as page:
         await preview_twelve(page)
         assert (await page.locator("html").bounding_box())["height"] <= 1350
         for position in range(3):
@@ -39,6 +39,6 @@ async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answer
 
 
 async def test_the_preview_is_accessible_on_a_phone(browser, live_site):
-    async with window(browser, live_site.base_url, width=360, script=True) as page:
+    async with open_window(browser, live_site.base_url, width=360, script=True) as page:
         await preview_twelve(page)
         await Person(page).check_page()

@@ -16,7 +16,7 @@ from tests.pages.features.list_import.recorded_proposals import Proposed
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
-from tests.support.in_process import visit
+from tests.support.in_process import open_http_client
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
@@ -48,7 +48,7 @@ def stored(app, populated):
 @pytest.fixture
 async def officer(app, stored):
     original, app.state.container = app.state.container, with_recorded_acts(app, stored).state.container
-    async with visit(app) as client:
+    async with open_http_client(app) as client:
         yield await sign_in_client(client, "so-y-te")
     app.state.container = original
 

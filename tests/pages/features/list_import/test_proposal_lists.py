@@ -14,7 +14,7 @@ from suyton.domain.nomination.particulars import Honorific, Particulars
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
 from tests.pages.files import saved
-from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
+from tests.pages.page_reading import PageRead, drop_file_fields, open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -55,29 +55,31 @@ async def preview_list(clerk: httpx.AsyncClient, content: bytes, *papers: str, a
     form = (await open_page(clerk, address)).form("propose")
     files = {f"paper:{one}": (f"{one}.pdf", build_plain_pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
-    data = without_papers(form.fields) | {"review": "first"}
+    data = drop_file_fields(form.fields) | {"review": "first"}
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
 
 
-async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, recorded):
-    await sign_in(clerk, UNIT)
+async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(recording_visitor, recorded):
+    await sign_in(recording_visitor, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result", "initiative_recognition")
-    preview = await preview_list(clerk, await download_and_fill_list(clerk, write_forty_people), *papers)
+    preview = await preview_list(
+        recording_visitor, await download_and_fill_list(recording_visitor, write_forty_people), *papers
+    )
     assert "Gửi 40 đề nghị" in preview.text
     assert not recorded.sent
 
-    data = without_papers(preview.form("propose").untouched)
-    results = {(await clerk.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
+    data = drop_file_fields(preview.form("propose").untouched)
+    results = {(await recording_visitor.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
     assert sorted(recorded.sent) == sorted(NAMES)
     assert len(recorded.keys) == len(set(recorded.keys)) == len(NAMES)
     assert {one.kind for one in recorded.sent[NAMES[0]][4]} == set(papers)
     assert recorded.sent[NAMES[0]][2].particulars == Particulars(Honorific.MS, "Trưởng phòng")
     assert recorded.sent[NAMES[1]][2].particulars == Particulars()
-    assert "40 xong" in (await clerk.get(results.pop())).text
+    assert "40 xong" in (await recording_visitor.get(results.pop())).text
     assert not results
 
 
-async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, recorded):
+async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(recording_visitor, recorded):
     def write_six_errors(page: Worksheet) -> None:
         write_forty_people(page)
         page["D5"] = "Huân chương tự đặt"
@@ -87,34 +89,45 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, re
         page["D9"] = "=1+1"
         page["A10"] = "a" * 2_000
 
-    await sign_in(clerk, UNIT)
-    preview = await preview_list(clerk, await download_and_fill_list(clerk, write_six_errors), "submission_letter")
+    await sign_in(recording_visitor, UNIT)
+    preview = await preview_list(
+        recording_visitor, await download_and_fill_list(recording_visitor, write_six_errors), "submission_letter"
+    )
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", preview.text), cell
-    again = await clerk.post("/proposals/list", data=preview.form("propose").untouched)
+    again = await recording_visitor.post("/proposals/list", data=preview.form("propose").untouched)
     assert "6 dòng cần chọn" in again.text
     assert not recorded.sent
 
 
-async def test_a_file_replaced_after_its_preview_is_previewed_again_and_not_proposed(clerk, recorded):
+async def test_a_file_replaced_after_its_preview_is_previewed_again_and_not_proposed(recording_visitor, recorded):
     def change_first_name(page: Worksheet) -> None:
         write_forty_people(page)
         page["A4"] = "Lý Thị Khác"
 
-    await sign_in(clerk, UNIT)
+    await sign_in(recording_visitor, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
     preview = await preview_list(
-        clerk, await download_and_fill_list(clerk, write_forty_people), *papers, "initiative_recognition"
+        recording_visitor,
+        await download_and_fill_list(recording_visitor, write_forty_people),
+        *papers,
+        "initiative_recognition",
     )
-    files = {"paper:proposal_list": ("danh-sach.xlsx", await download_and_fill_list(clerk, change_first_name), XLSX)}
-    data = without_papers(preview.form("propose").untouched)
-    answer = await clerk.post("/proposals/list", data=data, files=files)
+    files = {
+        "paper:proposal_list": (
+            "danh-sach.xlsx",
+            await download_and_fill_list(recording_visitor, change_first_name),
+            XLSX,
+        )
+    }
+    data = drop_file_fields(preview.form("propose").untouched)
+    answer = await recording_visitor.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
     assert not recorded.sent
 
 
-async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_not(clerk, recorded):
-    await sign_in(clerk, "so-y-te")
+async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_not(recording_visitor, recorded):
+    await sign_in(recording_visitor, "so-y-te")
     award = "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh"
     content = build_xlsx(
         ["Họ và tên", "Đối tượng", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"],
@@ -122,15 +135,15 @@ async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_no
         ["Sở Y tế", "Tập thể", None, award, "Dẫn đầu khối"],
     )
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
-    shown = await preview_list(clerk, content, *papers, address=f"{LIST}&year=2024")
-    await clerk.post("/proposals/list", data=without_papers(shown.form("propose").untouched))
+    shown = await preview_list(recording_visitor, content, *papers, address=f"{LIST}&year=2024")
+    await recording_visitor.post("/proposals/list", data=drop_file_fields(shown.form("propose").untouched))
     candidatures = [arguments[2] for arguments in recorded.sent.values()]
     round_ids = {one.subject_name or one.unit_id: one.round_id for one in candidatures}
     assert round_ids == {"Nông Thị Huệ": "", "so-y-te": "2024.vhxh"}
 
 
-async def test_the_preview_names_the_missing_papers(clerk):
-    await sign_in(clerk, UNIT)
+async def test_the_preview_names_the_missing_papers(recording_visitor):
+    await sign_in(recording_visitor, UNIT)
     content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức", "Thành tích"], ["La Văn An", "Lái xe", FIGHTER, "Tốt"])
-    preview = await preview_list(clerk, content, "submission_letter")
+    preview = await preview_list(recording_visitor, content, "submission_letter")
     assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.text)

@@ -22,7 +22,7 @@ from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.not_run import needs_postgresql
-from tests.support.statements import sent_to
+from tests.support.statements import capture_statements
 
 pytestmark = pytest.mark.slow
 
@@ -32,7 +32,7 @@ AWARD_YEAR = 2023
 UNDONE, IN_TIME, AFTER_HOURS, OVERDUE = "so-giao-duc", "so-khoa-hoc", "so-lao-dong", "so-van-hoa"
 
 
-def on(day, hour=9):
+def build_time_in_march(day, hour=9):
     return datetime(YEAR, 3, day, hour, tzinfo=HANOI)
 
 
@@ -53,19 +53,23 @@ def record_exceptions(registrar, round_):
     """Bring four dossiers to appraisal, due on 10 March at 17:00, and let each go its own way."""
     office, cases = registrar.actor("so-noi-vu"), {}
     for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
-        case = registrar.proposed(round_, unit, FLAG)
+        case = registrar.record_proposal(round_, unit, FLAG)
         case = registrar.process(case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-        late = replace(case, lateness=Lateness(on(1), on(2)))
-        changes = {"due_at": on(10, 17)} | ({} if unit == OVERDUE else {"lateness": None})
-        cases[unit] = record(registrar, late, WaiveLateness(registrar.actor("chu-tich"), "Bão lũ"), on(2), **changes)
-    refused = record(registrar, cases[UNDONE], Refuse(office, "Thiếu số liệu"), on(3))
-    restored = record(registrar, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), on(4))
+        late = replace(case, lateness=Lateness(build_time_in_march(1), build_time_in_march(2)))
+        changes = {"due_at": build_time_in_march(10, 17)} | ({} if unit == OVERDUE else {"lateness": None})
+        cases[unit] = record(
+            registrar, late, WaiveLateness(registrar.actor("chu-tich"), "Bão lũ"), build_time_in_march(2), **changes
+        )
+    refused = record(registrar, cases[UNDONE], Refuse(office, "Thiếu số liệu"), build_time_in_march(3))
+    restored = record(registrar, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), build_time_in_march(4))
     unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky", "own_unit": "Sở Giáo dục"}
-    passed = record(registrar, restored, PassAppraisal(office, "Đã xem bản giấy"), on(5), facts=unproven)
-    restored = record(registrar, passed, TakeBack(office, "", restored), on(6))
-    record(registrar, restored, PassAppraisal(office), on(13), facts={"verdict": "eligible"})
-    record(registrar, cases[IN_TIME], PassAppraisal(office), on(10, 16))
-    record(registrar, cases[AFTER_HOURS], PassAppraisal(office), on(10, 18))
+    passed = record(
+        registrar, restored, PassAppraisal(office, "Đã xem bản giấy"), build_time_in_march(5), facts=unproven
+    )
+    restored = record(registrar, passed, TakeBack(office, "", restored), build_time_in_march(6))
+    record(registrar, restored, PassAppraisal(office), build_time_in_march(13), facts={"verdict": "eligible"})
+    record(registrar, cases[IN_TIME], PassAppraisal(office), build_time_in_march(10, 16))
+    record(registrar, cases[AFTER_HOURS], PassAppraisal(office), build_time_in_march(10, 18))
 
 
 def list_late(registrar, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
@@ -74,14 +78,14 @@ def list_late(registrar, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
 
 
 def map_missed_deadlines(late):
-    return {one.chain.split(".")[2]: one for one in late if one.due_at == on(10, 17)}
+    return {one.chain.split(".")[2]: one for one in late if one.due_at == build_time_in_march(10, 17)}
 
 
 def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated):
-    assert map_missed_deadlines(list_late(populated, on(10, 12))) == {}
-    missed = map_missed_deadlines(list_late(populated, on(20)))
+    assert map_missed_deadlines(list_late(populated, build_time_in_march(10, 12))) == {}
+    missed = map_missed_deadlines(list_late(populated, build_time_in_march(20)))
     ends = {unit: one.ended_on for unit, one in missed.items()}
-    assert ends == {UNDONE: on(13).date(), AFTER_HOURS: on(10).date(), OVERDUE: None}
+    assert ends == {UNDONE: build_time_in_march(13).date(), AFTER_HOURS: build_time_in_march(10).date(), OVERDUE: None}
     assert [task.act for task in missed[OVERDUE].awaited] == ["pass_appraisal"]
     assert missed[UNDONE].stage == "in_appraisal"
 
@@ -91,22 +95,29 @@ def test_postgresql_finds_the_same(postgres_url, tmp_path):
     with open_test_database(tmp_path, postgres_url) as database:
         registrar = Registrar.begin(database)
         record_exceptions(registrar, registrar.round("vhxh", 2023, "truong-khoi"))
-        late = list_late(registrar, on(20), visibility=Visibility(everything=False, province_ids=("bac-kan",)))
+        late = list_late(
+            registrar, build_time_in_march(20), visibility=Visibility(everything=False, province_ids=("bac-kan",))
+        )
         assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
-        found = find_procedure_departures(database, ExceptionFilter(YEAR, on(20), EVERYTHING))
+        found = find_procedure_departures(database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
         acts = [(one.kind, bool(one.undone_by)) for one in found.load_page(None).items if one.entry]
         assert acts == [("undone", False), ("substitute", True), ("against_record", True), ("undone", False)]
         assert [one.source for one in late].count("late_dossier") == 1
 
 
 def test_only_what_is_still_overdue_is_carried_into_the_next_year(populated):
-    late = list_late(populated, on(20) + timedelta(days=365), year=YEAR + 1)
+    late = list_late(populated, build_time_in_march(20) + timedelta(days=365), year=YEAR + 1)
     assert set(map_missed_deadlines(late)) == {OVERDUE}
 
 
 def test_a_late_dossier_names_who_accepted_it(populated):
-    (one,) = (one for one in list_late(populated, on(20)) if one.source == "late_dossier")
-    assert (one.at, one.due_at, one.by, one.reason) == (on(2), on(1), populated.actor("chu-tich").name, "Bão lũ")
+    (one,) = (one for one in list_late(populated, build_time_in_march(20)) if one.source == "late_dossier")
+    assert (one.at, one.due_at, one.by, one.reason) == (
+        build_time_in_march(2),
+        build_time_in_march(1),
+        populated.actor("chu-tich").name,
+        "Bão lũ",
+    )
 
 
 def test_a_decision_that_was_signed_late_is_listed(registrar):
@@ -124,19 +135,23 @@ def test_a_decision_that_was_signed_late_is_listed(registrar):
 
 def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated):
     own = Visibility(everything=False, province_ids=("bac-kan",))
-    assert list_late(populated, on(20), visibility=own) == list_late(populated, on(20))
+    assert list_late(populated, build_time_in_march(20), visibility=own) == list_late(
+        populated, build_time_in_march(20)
+    )
     elsewhere = Visibility(everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",))
     for unit_id in ("", IN_TIME):
-        found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, on(20), elsewhere, unit_id))
+        found = find_procedure_departures(
+            populated.database, ExceptionFilter(YEAR, build_time_in_march(20), elsewhere, unit_id)
+        )
         assert not any(found.count_by_kind().values())
-    assert set(map_missed_deadlines(list_late(populated, on(20), unit_id=OVERDUE))) == {OVERDUE}
+    assert set(map_missed_deadlines(list_late(populated, build_time_in_march(20), unit_id=OVERDUE))) == {OVERDUE}
 
 
 def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(populated):
-    found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, on(20), EVERYTHING))
-    with sent_to(populated.database.engine) as for_all:
+    found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
+    with capture_statements(populated.database.engine) as for_all:
         whole = found.load_page(None, limit=500).items
-    with sent_to(populated.database.engine) as for_one:
+    with capture_statements(populated.database.engine) as for_one:
         page = found.load_page(None, limit=1)
     paged = list(page.items)
     while page.next_cursor:
@@ -148,10 +163,10 @@ def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(pop
 
 
 def test_more_cases_cost_no_more_queries(registrar):
-    filters = ExceptionFilter(2023, on(20), EVERYTHING)
+    filters = ExceptionFilter(2023, build_time_in_march(20), EVERYTHING)
 
     def count_queries():
-        with sent_to(registrar.database.engine) as sent:
+        with capture_statements(registrar.database.engine) as sent:
             find_procedure_departures(registrar.database, filters)
         return len(sent)
 
@@ -276,12 +291,16 @@ async def test_the_auditors_home_leads_to_the_exceptions(visitor):
     ],
 )
 def test_an_act_is_listed_under_the_kinds_that_it_declares(registrar, tag, stage, facts, kinds):
-    case = registrar.proposed(registrar.database.case_queries.get_round("2023.vhxh"), UNDONE, FLAG)
+    case = registrar.record_proposal(registrar.database.case_queries.get_round("2023.vhxh"), UNDONE, FLAG)
     request = Withdraw(registrar.actor(UNDONE), "Rút")
-    step = request.validate_and_apply(case, replace(registrar.act(request.actor, "Rút"), at=on(1)), registrar.rulebook)
+    step = request.validate_and_apply(
+        case, replace(registrar.act(request.actor, "Rút"), at=build_time_in_march(1)), registrar.rulebook
+    )
     registrar.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
     found = (
-        find_procedure_departures(registrar.database, ExceptionFilter(YEAR, on(2), EVERYTHING)).load_page(None).items
+        find_procedure_departures(registrar.database, ExceptionFilter(YEAR, build_time_in_march(2), EVERYTHING))
+        .load_page(None)
+        .items
     )
     listed = [one for one in found if one.entry]
     assert {one.kind for one in listed} == kinds

@@ -15,7 +15,7 @@ from tests.factories.registrar import Registrar
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
@@ -108,7 +108,7 @@ async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
         records, name = registrar.database.subject_records, f"past-{number}"
         records.declare(subject, name, fact, None, body, f"d-{name}", registrar.now)
         records.confirm(subject, name, body, f"c-{name}", registrar.now)
-    async with visit(await build_app(registrar.database, tmp_path)) as client:
+    async with open_http_client(await build_app(registrar.database, tmp_path)) as client:
         office, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
         due = await office.read_list("/prospects", unit_id=UNIT)
         await office.do(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})

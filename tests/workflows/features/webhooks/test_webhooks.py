@@ -28,7 +28,7 @@ from tests.adapters.persistence import samples
 from tests.factories.databases import set_up_province
 from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
-from tests.fixtures.browser import served
+from tests.fixtures.browser import serve_app
 from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import plain_paperwork
 from tests.support.servers.receiver import Receiver
@@ -81,7 +81,7 @@ async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
     sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
     worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
-    async with served(receiver.app) as url, worker:
+    async with serve_app(receiver.app) as url, worker:
         request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
         case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
         running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
@@ -176,7 +176,7 @@ async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobo
     set_up_province(sqlite_database)
     subscription_store, receiver = sqlite_database.subscriptions, Receiver()
     rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
-    async with served(receiver.app) as url:
+    async with serve_app(receiver.app) as url:
         request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
         request = add_new_webhook_key_pair(request, CLOSING)
         case = request.build_subscription("s-choosy", "bac-kan", now)
@@ -230,7 +230,7 @@ async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_ret
             pass
         return tuple(subscription_store.list_undelivered_events("s-early").items)
 
-    async with served(receiver.app) as url:
+    async with serve_app(receiver.app) as url:
         request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
         case = request.build_subscription("s-early", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
@@ -265,7 +265,7 @@ async def test_an_import_is_announced_for_each_record_only_on_request(sqlite_dat
     set_up_province(sqlite_database)
     subscription_store, receiver, store = sqlite_database.subscriptions, Receiver(), HeldFiles()
     now = datetime.now(UTC)
-    async with served(receiver.app) as url:
+    async with serve_app(receiver.app) as url:
         request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), CLOSING)
         case = request.build_subscription("s-imports", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
