@@ -8,10 +8,14 @@ from temporalio.exceptions import ActivityError, ApplicationError
 
 from activities.cases import CaseActivities, StepWithNotices
 from activities.failures import find_refusal_in_causes, to_application_error
+from activities.subject_records import SubjectRecordActivities
+from suyton.domain.nomination.appraisal import Evidence, build_evidence_query
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.notices import Notice
 from suyton.domain.procedure import Step
-from workflows.base import options
+from suyton.domain.request import Request
+from workflows.base import options, patches
 
 A = TypeVar("A")
 R = TypeVar("R")
@@ -58,6 +62,20 @@ async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination,
         batch = nomination_ids[start : start + options.NOMINATIONS_PER_BATCH]
         found += await call_activity(CaseActivities.load_nominations, batch)
     return tuple(found)
+
+
+async def find_withdrawn_nomination(nomination_id: str) -> Nomination | None:
+    stored = await call_activity(CaseActivities.find_nomination, nomination_id)
+    if stored is None or stored.stage is not NominationStage.WITHDRAWN:
+        return None
+    patches.deprecate_before_proposing_again()
+    return stored
+
+
+async def load_evidence(nomination: Nomination, request: Request[Nomination]) -> Evidence:
+    """Load what the nominee's record says, for a request that judges the nomination's eligibility."""
+    patches.deprecate_before_loading_evidence(request)
+    return await call_activity(SubjectRecordActivities.load_evidence, build_evidence_query(nomination))
 
 
 async def notify(notices: Iterable[Notice]) -> None:

@@ -18,6 +18,7 @@ from suyton.domain.notices import Notice, Notices, NoticeTrigger
 from suyton.domain.procedure import Act, Step
 from suyton.domain.request import Request
 from suyton.domain.task import Task
+from workflows import compatibility
 from workflows.base import options, patches
 from workflows.base.recovery import RecoverableWorkflow
 from workflows.base.running_case import ActResult, RunningCase, T, Transition, WrittenAct, build_user_act
@@ -48,6 +49,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
     """
 
     def __init__(self, state: T, case: AnyCase) -> None:
+        patches.deprecate_at_start()
         self._case = RunningCase(state, case.receipts)
         self._rulebook = case.rulebook
         self._history_limit_events = case.history_limit_events
@@ -90,13 +92,13 @@ class CaseWorkflow(RecoverableWorkflow[T]):
 
     async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
         """Record a user's act, signal what follows from it, and return its receipt."""
-        patches.deprecate_before_update(request, self._state)
-        transition, act = partial(self._compute_step, request), build_user_act(request)
-        return await self._signal_consequences(await self._write_act(transition, act, before_write, trigger=request))
+        return await self._signal_consequences(await self._write_without_signals(request, before_write))
 
-    async def _write_without_signals(self, request: Request[T]) -> WrittenAct[T]:
+    async def _write_without_signals(self, request: Request[T], before_write: Callback = do_nothing) -> WrittenAct[T]:
         """Write a user's act without signalling other workflows, which is left to the caller."""
-        return await self._write_act(partial(self._compute_step, request), build_user_act(request), trigger=request)
+        request = compatibility.adapt_request(request, self._state, self._rulebook)
+        transition, act = partial(self._compute_step, request), build_user_act(request)
+        return await self._write_act(transition, act, before_write, trigger=request)
 
     async def _signal_consequences(self, written: WrittenAct[T]) -> Receipt:
         return written.receipt
@@ -118,7 +120,7 @@ class CaseWorkflow(RecoverableWorkflow[T]):
                 async with self._case.between_acts():
                     if receipt := self._case.receipts.get(act.key):
                         return WrittenAct(receipt)
-                    before, step = self._state, self._apply_or_refuse(transition, act)
+                    before, step = self._state, self._apply_or_refuse(transition, act, trigger)
                     await before_write()
                     receipt, after = await self.save_step(step, self._notices.list_for_act(trigger, step.state))
                     self._case.receipts[act.key] = receipt
@@ -133,9 +135,9 @@ class CaseWorkflow(RecoverableWorkflow[T]):
             is_only_change = self._state.revision == receipt.sequence == step.state.revision
             return WrittenAct(receipt, (before, self._state) if is_only_change else None)
 
-    def _apply_or_refuse(self, transition: Transition[T], act: Act) -> Step[T]:
+    def _apply_or_refuse(self, transition: Transition[T], act: Act, trigger: NoticeTrigger) -> Step[T]:
         with refusals_as_application_errors(self._state.revision, act.asked):
-            return transition(act)
+            return compatibility.adapt_step(transition(act), trigger)
 
     def _advance_to(self, after: T, at: datetime) -> None:
         if after.is_closed:

@@ -18,6 +18,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act, Procedure, Step
 from suyton.domain.request import Request
 from suyton.domain.signals import LIST_SIGNALS, ListChange, Message, Signals
+from suyton.ports.repositories import Placing
 from workflows import compatibility
 from workflows.base import ids, patches
 from workflows.base.activity_calls import call_activity, load_nominations
@@ -42,7 +43,7 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
         self._signal_queue = SignalQueue()
         self._signal_lock = asyncio.Lock()
         """Keeps signals to nominations in the order of their acts."""
-        patches.deprecate_at_start(is_list=True)
+        patches.deprecate_at_start_of_list()
         self._stores_messages = workflow.patched(patches.STORES_MESSAGES)
 
     async def _wait_for_earlier_signals(self, request: Request[T]) -> None:
@@ -110,6 +111,12 @@ class NominationListWorkflow(CaseWorkflow[T], HoldsNominations):
             except WorkflowAlreadyStartedError:
                 workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
         return True
+
+    async def _find_placing(self, decision_id: str) -> Placing:
+        """Ask how many nominations have joined a draft, and how many are still awaited."""
+        placing = await call_activity(CaseActivities.find_placing, decision_id)
+        await compatibility.withdraw_ended(self, placing.ended)  # none, if their messages were stored
+        return placing
 
     # --- withdrawals of the nominations ----------------------------------------------------------
 

@@ -36,17 +36,22 @@ HOLD_STARTS_CLOCK = "start-the-clock-when-a-hold-leaves-a-draft"
 """Before it, a nomination that a hold took out of a draft got no time limit."""
 
 
-def deprecate_at_start(*, is_list: bool) -> None:
+def deprecate_at_start() -> None:
     workflow.deprecate_patch("write-less-for-each-act")
-    if is_list:
-        workflow.deprecate_patch("answer-before-signalling-a-long-list")
-        workflow.deprecate_patch("name-signals-for-what-happened")
+
+
+def deprecate_at_start_of_list() -> None:
+    workflow.deprecate_patch("answer-before-signalling-a-long-list")
+    workflow.deprecate_patch("name-signals-for-what-happened")
+
+
+def deprecate_before_loading_evidence(request: Request[Any]) -> None:
+    if isinstance(request, PassAppraisal) and not request.remark:
+        workflow.deprecate_patch("ask-why-an-unproven-claim-passes")
 
 
 def deprecate_before_update(request: Request[Any], state: Any) -> None:
     match request:
-        case PassAppraisal(remark=""):
-            workflow.deprecate_patch("ask-why-an-unproven-claim-passes")
         case AnswerComplaint(upheld=True):
             workflow.deprecate_patch("lead-an-upheld-complaint-back")
             workflow.deprecate_patch("lead-a-complaint-about-a-blocs-vote-back-to-the-bloc")

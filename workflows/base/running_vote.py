@@ -6,19 +6,22 @@ Votes go from the API into the box without passing through the workflow, which i
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from datetime import datetime
+from typing import Any
 
 from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
 from activities.ballots import BallotActivities, BoxAct, BoxCheck, RollChange
-from activities.failures import find_refusal_in_causes
+from activities.failures import find_refusal_in_causes, refusals_as_application_errors
 from suyton.domain.ballot.ballot import Ballot, Tally, Turnout
 from suyton.domain.ballot.box import BallotCount, BoxStatus, OwnerState
-from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes, WrongStage
+from suyton.domain.errors import BallotClosed, BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes, WrongStage
 from suyton.domain.notices import Notice
 from suyton.domain.procedure import Act, Step
+from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.state import Sitting
+from workflows.base import patches
 from workflows.base.activity_calls import call_activity, notify
 from workflows.base.options import COUNT_RETRY_INTERVAL, COUNT_WITHIN
 from workflows.base.recovery import Reloaded
@@ -121,6 +124,17 @@ class RunningVote:
         await self.wait_until_open()
         act = BoxAct(self._case.state.ballot_id, "call_off", workflow.now(), owner=self.owner)
         await call_activity(BallotActivities.cancel_box, act)
+
+    def check_opinions_may_change(self, request: Request[Any], *, is_counting: bool) -> None:
+        """Raise BallotClosed during the count. Otherwise revalidate the request, as another act may have come first."""
+        with refusals_as_application_errors(self._case.state.revision):
+            try:
+                if is_counting:
+                    raise BallotClosed()
+                request.check_before_accepting(self._case.state, workflow.now())
+            except DomainError:
+                patches.deprecate_before_refusing_opinion()
+                raise
 
     # --- closing and counting --------------------------------------------------------------------
 
