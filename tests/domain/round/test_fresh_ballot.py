@@ -116,12 +116,12 @@ def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported)
     minutes = build_round_minutes(voted, RULEBOOK)
     assert minutes
     assert [line.yes for line in minutes.lines] == [4, 4]
-    acclaimed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
-    assert acclaimed.stage is S.ACCLAIMED
+    endorsed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
+    assert endorsed.stage is S.ACCLAIMED
     more = ReportRound(LEADER, (build_document("selection_minutes", "b"),))
     closed = apply_request(voted, more, RULEBOOK).state
     assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
-    gone_up = apply_signals(acclaimed, outcomes.list_acts_on_report(closed, (acclaimed,)))
+    gone_up = apply_signals(endorsed, outcomes.list_acts_on_report(closed, (endorsed,)))
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
