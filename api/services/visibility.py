@@ -171,9 +171,9 @@ def get_visible_nomination(
     queries: CaseQueries, visibility: Visibility, nomination_id: str, on: date | None = None
 ) -> Nomination:
     """Load a redacted nomination, now or at the end of day `on`; raise Unknown unless it is readable today."""
-    found = queries.get_nomination(nomination_id)
+    found = queries.with_past_day(None).get_nomination(nomination_id)
     check_visible(may_read_nomination(visibility, found), "nomination", nomination_id)
-    return redact_nomination(visibility, queries.get_nomination_as_of(nomination_id, on) if on else found)
+    return redact_nomination(visibility, queries.with_past_day(on).get_nomination(nomination_id) if on else found)
 
 
 def get_unredacted_nomination(queries: CaseQueries, visibility: Visibility, nomination_id: str) -> Nomination:

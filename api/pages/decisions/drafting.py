@@ -95,7 +95,7 @@ def _list_ids_compatible_with_first(ctx: PageContext, rows: Sequence[CaseIndexRo
 
 
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> dict[str, tuple[Finding, ...]]:
-    cases = ctx.container.case_queries.find_current_nominations(one.id for one in rows).values()
+    cases = ctx.queries_as_of_day.find_current_nominations(one.id for one in rows).values()
     return load_findings(ctx.container.database, ctx.reader, cases)
 
 

@@ -17,9 +17,12 @@ from suyton.adapters.persistence.mapping import build_ballot_from_row, build_fac
 from suyton.adapters.persistence.organisation.queries import OrganisationQueries
 from suyton.adapters.persistence.queries.as_of import (
     CASE_ROW_TYPES,
+    alias_nominations_as_of,
     build_audit_chain_id_column,
     build_state_column_as_of,
+    read_past_nominations,
     select_case_states_as_of,
+    select_past_columns,
 )
 from suyton.adapters.persistence.queries.nomination_queries import (
     EVERYTHING,
@@ -139,7 +142,7 @@ class CaseQueries(
         case_type, _, subject_id = subject.partition(":")
         match case_type:
             case "nomination":
-                return nomination_tasks.list_open_tasks(self.get_nomination_as_of(subject_id, self.day))
+                return nomination_tasks.list_open_tasks(self.get_nomination(subject_id))
             case "round":
                 return bloc_round.list_open_tasks(self.get_round(subject_id))
             case "sitting":
@@ -162,7 +165,11 @@ class CaseQueries(
             return get_nomination_update_progress(session, chain)
 
     def get_nomination(self, nomination_id: str) -> Nomination:
-        found: Nomination | None = self._find_case_state(NominationRow, nomination_id, None)
+        found: Nomination | None = (
+            self._find_case_state(NominationRow, nomination_id, None)
+            if self.day is None
+            else self.find_current_nominations([nomination_id]).get(nomination_id)
+        )
         return require_found(found, "nomination", nomination_id)
 
     def get_exemplar(self, exemplar_id: str) -> Exemplar:
@@ -211,9 +218,14 @@ class CaseQueries(
         return self._list_values(query.order_by(NominationRow.id))
 
     def find_current_nominations(self, ids: Iterable[str]) -> dict[str, Nomination]:
-        """Return today's states, even if these queries are for a past day: no snapshot holds a whole nomination."""
-        query = select(NominationRow.state).where(NominationRow.id.in_(tuple(ids)))
-        return {one.id: one for one in self._list_values(query)}
+        """Map ids to nominations. On a past day, rewind them and leave out those that were not yet proposed."""
+        row = alias_nominations_as_of(self.day)
+        is_wanted = row.id.in_(tuple(ids))
+        if self.day is None:
+            return {one.id: one for one in self._list_values(select(row.state).where(is_wanted))}
+        with self._transactions.open_read_session() as session:
+            rows = session.scalars(select(select_past_columns(row)).where(is_wanted))
+            return {one.id: one for one in read_past_nominations(session, rows, self.day)}
 
     def get_round(self, round_id: str) -> BlocRound:
         found: BlocRound | None = self._find_case_state(RoundRow, round_id, self.day)

@@ -7,12 +7,16 @@ from decimal import Decimal
 
 import pytest
 
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.requests import SendBack
+from suyton.domain.decision.decision import DecisionKind, build_recipients
+from suyton.domain.decision.requests import Draft, SendBack
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import Act
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.domain.sitting.requests import ExtendSitting
 from suyton.domain.units.organisation import Unit, UnitName
-from tests.factories.blanks import FLAG, MERIT
+from tests.factories.blanks import FLAG, MERIT, blank_decision
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
@@ -107,6 +111,26 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
         assert [one for one in listed.links if one.startswith(f"/{collection}/") and then not in one] == []
     answer = await visitor.get("/api/v1/decisions/d-1", params={"on": then})
     assert answer.json()["stage"] == "in_signing"
+
+
+async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(visitor, populated, then):
+    office, queries = populated.actor("so-noi-vu"), populated.database.case_queries
+    case = queries.list_nominations(NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,))).items[0]
+    case = populated.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
+    terms = {"kind": DecisionKind.FORWARD, "recipients": build_recipients((case,))}
+    letter = populated.done(blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(office))
+    case = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=letter.id)
+    populated.issued(letter)
+    case = populated.process(case, NominationAct.FORWARD)
+    answer = Act("answer", office, populated.now)
+    populated.moved(
+        case, NominationAct.RECORD_HIGHER_DECISION, answer, decision_number="77/QĐ-TTg", decided_at=answer.at
+    )
+
+    assert "77/QĐ-TTg" in (await open_as(visitor, "so-noi-vu", "/decisions/letter/recipients")).words
+    past = await open_page(visitor, f"/decisions/letter/recipients?on={then}")
+    assert "77/QĐ-TTg" not in past.words
+    assert "Đã trình cấp trên" in past.words
 
 
 async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visitor, populated, then):

@@ -247,7 +247,7 @@ class DatedQueries(Queries):
     """The base class for queries that can read the state of a past day."""
 
     day: date | None = None
-    """Read cases, ballots and chains as of this day's end; None is now. Nominations use the filter's ``on``."""
+    """Read cases, ballots and chains as of this day's end; None is now. A `NominationFilter` has its own ``on``."""
 
     def with_past_day(self, day: date | None) -> Self:
         """Return a copy whose queries read the state as of the end of a past day."""

@@ -37,7 +37,6 @@ from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, 
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.errors import Unknown
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.casework import OfficerFilter
 from suyton.domain.nomination.nomination import Nomination
@@ -304,16 +303,6 @@ class CaseIndexQueries(Queries):
             if filters.on is None:
                 return found
             return Page(read_past_nominations(session, found.items, filters.on), found.next_cursor)
-
-    def get_nomination_as_of(self, nomination_id: str, day: date) -> Nomination:
-        """Return a nomination as of the end of a day. Raises Unknown if it was not proposed yet."""
-        row = alias_nominations_as_of(day)
-        statement = select(select_past_columns(row)).where(row.id == nomination_id)
-        with self._transactions.open_read_session() as session:
-            found = read_past_nominations(session, session.scalars(statement), day)
-        if not found:
-            raise Unknown(noun="nomination", id=nomination_id)
-        return found[0]
 
     def count_cases_by_stage(self, filters: NominationFilter, now: datetime) -> Mapping[NominationStage, StageCount]:
         """Count the cases and overdue cases at each stage. Empty stages are left out."""
