@@ -69,7 +69,7 @@ def show_sitting_paper_count(sitting_id: str, ctx: SignedIn) -> Response:
     ballot = tally = None
     try:
         of_sitting.ConfirmPaperCount(ctx.actor, "").require_permission(sitting, ctx.now)
-        cases = ctx.queries_as_of_day.find_current_nominations(one.nomination_id for one in sitting.agenda).values()
+        cases = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in sitting.agenda).values()
         if not cases:
             raise NoCandidates()
         rulebook = load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)

@@ -61,7 +61,7 @@ def narrow_to_case(
     if chain and not case_id:
         raise build_validation_error(EMPTY_ID_MESSAGE, "query", "nomination_id" if nomination_id else name)
     if visibility and (visibility.agency_ids or visibility.sitting_ids) and case_type == "nomination":
-        found = queries.find_current_nominations([case_id]).values()
+        found = queries.find_nominations_by_id([case_id]).values()
         filters = replace(filters, is_chain_readable=any(may_read_nomination(visibility, one) for one in found))
     if visibility and case_type == "decision":
         decisions = queries.find_decisions_by_id([case_id]).values()

@@ -29,7 +29,7 @@ def list_rules_of_agendas(
         _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
         for sitting in sittings
     ]
-    cases = queries.find_current_nominations([one for ids in agendas for one in ids])
+    cases = queries.find_nominations_by_id([one for ids in agendas for one in ids])
     return [list_case_rules(rulebooks, (cases[one] for one in ids)) for ids in agendas]
 
 
@@ -46,7 +46,7 @@ def load_decision_rulebooks(
 ) -> Mapping[str, Rulebook]:
     """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
     ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
-    cases = queries.find_current_nominations(id_ for some in ids.values() for id_ in some)
+    cases = queries.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
     return {
         one.id: _build_decision_rulebook(rulebooks, one, (cases[id_] for id_ in ids[one.id]))
         for one in decisions

@@ -66,7 +66,7 @@ def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
     """
     as_released = replace(candidature, keeps_long_id=True)
     id_, long_id = candidature.nomination_id, as_released.nomination_id
-    found = database.case_queries.find_current_nominations([id_, long_id])
+    found = database.case_queries.find_nominations_by_id([id_, long_id])
     stored = found.get(id_) or found.get(long_id)
     if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
         return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1, keeps_long_id=False))

@@ -125,7 +125,7 @@ class ChosenCase:
 
 
 def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, undone_bulk_id: str = "") -> Response:
-    found = ctx.container.case_queries.find_current_nominations(ids[:MAX_BULK_CASES])
+    found = ctx.container.case_queries.find_nominations_by_id(ids[:MAX_BULK_CASES])
     cases = [found[one] for one in ids[:MAX_BULK_CASES] if one in found]
     cases = [one for one in cases if may_read_nomination(ctx.visibility, one)]
     is_undo = act == of_nomination.TakeBack.act
@@ -232,7 +232,7 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
 
 def _raise_if_appraisal_needs_remark(ctx: PageContext, ids: tuple[str, ...]) -> None:
     """Raise `FormError` if any of the cases can pass appraisal only with a remark."""
-    found = ctx.container.case_queries.find_current_nominations(ids).values()
+    found = ctx.container.case_queries.find_nominations_by_id(ids).values()
     if any(_dry_run_act(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormError("missing", "remark")
 

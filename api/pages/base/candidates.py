@@ -38,7 +38,7 @@ class CandidateProfile:
 
 def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
     """Load profiles by nomination id without checking visibility: whoever votes on a round may read it."""
-    cases = ctx.queries_as_of_day.find_current_nominations(one.nomination_id for one in candidates)
+    cases = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in candidates)
     return build_candidate_profiles(ctx, cases.values())
 
 

@@ -156,7 +156,7 @@ def list_tours(container: Container, now: datetime) -> Iterator[TourProgress]:
         one: build_nomination_id(build_round_id(one.bloc_id, year), one.unit_id, AWARD_ID)
         for one in demonstration.tours
     }
-    cases = queries.find_current_nominations(case_ids.values()) if rounds else {}
+    cases = queries.find_nominations_by_id(case_ids.values()) if rounds else {}
     for tour, case_id in case_ids.items():
         round_ = rounds.get(build_round_id(tour.bloc_id, year))
         yield TourProgress(container, demonstration, tour, year, now, round_, cases.get(case_id))

@@ -88,14 +88,14 @@ def show_draft_form(
 
 def _list_ids_compatible_with_first(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> list[str]:
     """List the ids of the cases that can share a decision with the first row: same year and compatible rules."""
-    cases = ctx.queries_as_of_day.find_current_nominations(one.id for one in rows)
+    cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows)
     of_year = [cases[one.id] for one in rows if one.year == rows[0].year]
     refusals = list_decision_refusals(list_case_rules(ctx.container.rulebooks, of_year))
     return [one.id for one, refusal in zip(of_year, refusals, strict=True) if not refusal]
 
 
 def _map_unmet_conditions(ctx: PageContext, rows: Sequence[CaseIndexRow]) -> dict[str, tuple[Finding, ...]]:
-    cases = ctx.queries_as_of_day.find_current_nominations(one.id for one in rows).values()
+    cases = ctx.queries_as_of_day.find_nominations_by_id(one.id for one in rows).values()
     return load_findings(ctx.container.database, ctx.reader, cases)
 
 
@@ -112,7 +112,7 @@ def read_decision_title(form: Form) -> str:
 
 
 def _build_default_grant_title(ctx: PageContext, nomination_ids: Sequence[str]) -> str:
-    found = ctx.queries_as_of_day.find_current_nominations(nomination_ids).values()
+    found = ctx.queries_as_of_day.find_nominations_by_id(nomination_ids).values()
     nominations = [one for one in found if ctx.visibility.can_read_whole_province(one.province_id)]
     if not nominations:
         return ""

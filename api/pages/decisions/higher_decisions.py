@@ -16,7 +16,7 @@ def find_forwarded_nominations(ctx: PageContext, letter: Decision) -> Mapping[st
     """Return the nominations in an issued submission letter by id; empty for other decisions."""
     if letter.kind is not DecisionKind.FORWARD or letter.stage is not DecisionStage.ISSUED:
         return {}
-    return ctx.queries_as_of_day.find_current_nominations(one.nomination_id for one in letter.standing)
+    return ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in letter.standing)
 
 
 def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:

@@ -344,7 +344,7 @@ def _collapse_similar_cases(cases: Sequence[CaseIndexRow]) -> list[tuple[CaseInd
 
 def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], ids: Sequence[str]) -> set[str]:
     by_id = {one.id: one for one in rounds}
-    cases = ctx.container.case_queries.find_current_nominations(ids).values() if ids else ()
+    cases = ctx.container.case_queries.find_nominations_by_id(ids).values() if ids else ()
     return {one.chain for one in cases if one.round_id in by_id and has_missed_ballot(by_id[one.round_id], one)}
 
 

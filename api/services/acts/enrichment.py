@@ -216,7 +216,7 @@ class RequestEnricher:
     ) -> Request[Any]:
         if isinstance(request, RecordStandIn):
             return self._add_stand_in_name(act, request)
-        agenda = self.database.case_queries.find_current_nominations(
+        agenda = self.database.case_queries.find_nominations_by_id(
             [one.nomination_id for one in self.sender.load_case(act).agenda]
         )
         if isinstance(request, EnterPaperCount | ConfirmPaperCount) and agenda:

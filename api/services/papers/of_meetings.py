@@ -70,7 +70,7 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
 def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
     round_ = get_visible_round(sources.case_queries, visibility, round_id)
     check_paper_available(paper, list_round_paper_kinds(round_))
-    cases = sources.case_queries.find_current_nominations(one.nomination_id for one in round_.slate)
+    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.get_issuing_office(round_), sources.get_award_names_by_case(cases.values())
     counted_at, rulebook = _get_ballot_count_time(sources, round_), find_rulebook(sources.rulebooks, round_)
     if paper is RoundPaper.VOTE_COUNT_RECORD:
@@ -92,7 +92,7 @@ def render_sitting_pdf(
     sitting = get_visible_sitting(sources.case_queries, visibility, sitting_id)
     check_paper_available(paper, list_sitting_paper_kinds(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
-    cases = sources.case_queries.find_current_nominations(one.nomination_id for one in items)
+    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in items)
     office, awards = sources.office_of(sitting.province_id), sources.get_award_names_by_case(cases.values())
     course = load_sitting_timeline(sources.case_queries, sitting)
     if paper is SittingPaper.COUNCIL_MINUTES:

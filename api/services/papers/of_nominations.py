@@ -67,7 +67,7 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
         sources.readers.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
-    granted = sources.case_queries.find_current_nominations(one.nomination_id for one in record.honours)
+    granted = sources.case_queries.find_nominations_by_id(one.nomination_id for one in record.honours)
     return build_achievement_report(
         nomination,
         _get_unit_as_proposed(sources, nomination),

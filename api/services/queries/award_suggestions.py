@@ -44,7 +44,7 @@ def list_award_suggestions(
         if _is_route_open(nominee, rule, opening)
         and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit)
     }
-    existing = queries.find_current_nominations([candidature.nomination_id for candidature, _, _ in options.values()])
+    existing = queries.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
     taken = {
         case.award_id
         for case in existing.values()

@@ -27,7 +27,7 @@ def load_briefings(
     queries, visibility = database.case_queries, reader.visibility
     decisions = [one for one in decisions if visibility.can_read_whole_province(one.province_id)]
     # A correction or cancellation follows no vote.
-    cases = queries.find_current_nominations(
+    cases = queries.find_nominations_by_id(
         one.nomination_id for decision in decisions if decision.kind.takes_from_lists for one in decision.standing
     )
     entries = queries.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)

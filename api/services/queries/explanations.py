@@ -113,7 +113,7 @@ class DeadlineSources:
                 self._first_of[found.id] = first
         missing = {self._find_governing_nomination_id(task) for task in all_tasks if task.until} - {"", *self._cases}
         if missing:
-            self._cases |= self._queries.find_current_nominations(sorted(missing))
+            self._cases |= self._queries.find_nominations_by_id(sorted(missing))
         return {task: self._find_deadline_clause(task, self._find_governing_nomination_id(task)) for task in all_tasks}
 
     def _find_governing_nomination_id(self, task: Task) -> str:

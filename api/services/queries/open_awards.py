@@ -45,7 +45,7 @@ def find_nominations_by_award(
     queries: CaseQueries, round_: BlocRound, unit_id: str, award_ids: Iterable[str]
 ) -> dict[str, Nomination]:
     """Find the unit's nominations in the round that rule out another one for the same award."""
-    found = queries.find_current_nominations(build_nomination_id(round_.id, unit_id, one) for one in award_ids)
+    found = queries.find_nominations_by_id(build_nomination_id(round_.id, unit_id, one) for one in award_ids)
     return {
         one.award_id: one
         for one in found.values()

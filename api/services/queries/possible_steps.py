@@ -99,7 +99,7 @@ class CallerSteps:
             return
         if not self.actor.holds(Role.STANDING_OFFICER, case.standing_body_id, self.at):
             return
-        listed = self.database.case_queries.find_current_nominations(one.nomination_id for one in case.standing)
+        listed = self.database.case_queries.find_nominations_by_id(one.nomination_id for one in case.standing)
         awarded = (one for one in listed.values() if one.stage is NominationStage.AWARDED and not one.destroyed_at)
         if any(one.decision_id == case.id for one in awarded):
             yield from (NextStep(case.chain, act) for act in ("correct", "cancel_award"))

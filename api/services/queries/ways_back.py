@@ -32,7 +32,7 @@ def find_undo_act(queries: CaseQueries, chain: str, tag: str) -> str:
     """Return the act that undoes a case's last act, which has this tag; empty if there is none."""
     case_type, _, case_id = chain.partition(":")
     if tag in list_audit_tags(NominationAct.WITHDRAW):
-        case = queries.find_current_nominations([case_id]).get(case_id)
+        case = queries.find_nominations_by_id([case_id]).get(case_id)
         if not (case and case.last_act) or NominationAct.TAKE_BACK in list_acts_barred_by_round(queries, case):
             return ""
     if tag in UNDO_ACT_BY_TAG and case_type in {"round", "sitting"}:

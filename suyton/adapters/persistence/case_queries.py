@@ -168,7 +168,7 @@ class CaseQueries(
         found: Nomination | None = (
             self._find_case_state(NominationRow, nomination_id, None)
             if self.day is None
-            else self.find_current_nominations([nomination_id]).get(nomination_id)
+            else self.find_nominations_by_id([nomination_id]).get(nomination_id)
         )
         return require_found(found, "nomination", nomination_id)
 
@@ -217,7 +217,7 @@ class CaseQueries(
         )
         return self._list_values(query.order_by(NominationRow.id))
 
-    def find_current_nominations(self, ids: Iterable[str]) -> dict[str, Nomination]:
+    def find_nominations_by_id(self, ids: Iterable[str]) -> dict[str, Nomination]:
         """Map ids to nominations. On a past day, rewind them and leave out those that were not yet proposed."""
         row = alias_nominations_as_of(self.day)
         is_wanted = row.id.in_(tuple(ids))

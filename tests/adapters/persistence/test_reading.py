@@ -84,11 +84,11 @@ def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
     listed = sample_database.case_queries.list_nominations(NominationFilter(year=2024)).items
     ids = [one.id for one in listed]
     with capture_statements(sample_database.engine) as statements:
-        found = sample_database.case_queries.find_current_nominations([*ids, "none"])
+        found = sample_database.case_queries.find_nominations_by_id([*ids, "none"])
     assert found == {one.id: one for one in listed}
     assert len(found) > 1
     assert len(statements) == 1
-    assert sample_database.case_queries.find_current_nominations([]) == {}
+    assert sample_database.case_queries.find_nominations_by_id([]) == {}
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
