@@ -17,7 +17,7 @@ from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
 from tests.factories.postgres_cluster import DURABLE, Cluster, running_cluster
 from tests.factories.workload import Workload, prepare, settings
-from tests.faults.lines import Line, Lines
+from tests.faults.network_links import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
 from tests.support.servers.processes import (

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
-from tests.support.servers.stricken_worker import GO, HELD
+from tests.support.servers.failing_worker import GO, HELD
 from tests.support.watched_ballot import UNITS, WatchedBallot, all_agree, open_ballot
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]

@@ -11,7 +11,7 @@ from tests.factories.registrar import Registrar
 from tests.fixtures.browser import serve_app
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.filling import copy_province, create_populated_province
+from tests.pages.populated_folders import copy_province, create_populated_province
 from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, open_http_client
 from tests.support.papers.paper_sources import rendered_papers

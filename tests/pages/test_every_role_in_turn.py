@@ -14,7 +14,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
 from tests.fixtures.browser import open_window
-from tests.pages.hands import pdf
+from tests.pages.browser_user import pdf
 from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, calling
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium

@@ -32,9 +32,9 @@ from tests.api.callers import API, Json, make_unique_key
 from tests.factories.act_samples import PATH_VALUES, WORKFLOW_NOUNS, list_acts, prepare_case
 from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
-from tests.pages.filling import create_populated_province
 from tests.pages.form_requests import FORMS, get_form_name
 from tests.pages.page_reading import submit_form
+from tests.pages.populated_folders import create_populated_province
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_postgresql
 from tests.support.people import STANDING_OFFICER, Anyone

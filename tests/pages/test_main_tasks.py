@@ -18,7 +18,7 @@ from tests.api.callers import MERIT, Json, format_days_ahead, make_unique_key
 from tests.api.nominations.stages import create_nomination_at
 from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.hands import Hand, open_browser_as, pdf
+from tests.pages.browser_user import Hand, open_browser_as, pdf
 from tests.pages.live_service import YEAR, calling
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET

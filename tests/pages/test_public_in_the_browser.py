@@ -15,7 +15,7 @@ from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import open_window, serve_app
 from tests.fixtures.service import NO_SERVER, application, build_test_settings
-from tests.pages import filling
+from tests.pages import populated_folders
 from tests.pages.published_papers import OnTheList, published
 from tests.support.not_run import needs_chromium
 
@@ -43,7 +43,7 @@ def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastA
     folder = tmp_path_factory.mktemp("public")
     kit = SigningKit(folder / "desk")
     settings = replace(build_test_settings(folder), trust_dir=kit.folder / "trust")
-    with filling.create_populated_province(folder) as there:
+    with populated_folders.create_populated_province(folder) as there:
         listed = published(there, build_document_store(settings), kit.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
         yield application(settings, there.database, client), listed, kit

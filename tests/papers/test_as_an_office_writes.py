@@ -20,7 +20,7 @@ from suyton.papers.office import build_default_issuing_office
 from suyton.papers.phrases import build_recipient_fields, build_unit_issuing_body
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
-from tests.papers.earlier import AWARDS, RULED, term
+from tests.papers.before_decision import AWARDS, RULED, term
 from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON, RECORD, ROUND, UNIT
 from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, build_paper_content
 

@@ -15,7 +15,7 @@ from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
 from tests.adapters.documents.pdf_text import extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.samples import render_paper
-from tests.papers.earlier import AWARDS
+from tests.papers.before_decision import AWARDS
 from tests.papers.earlier_states import AT, ROUND, SITTING
 from tests.papers.samples import OFFICE
 

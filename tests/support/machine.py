@@ -64,8 +64,8 @@ class Machine:
         self._started.start("temporal", server)
 
     def start_worker(self, *stricken: str) -> None:
-        """Start a worker; with arguments for tests.support.servers.stricken_worker, one that fails there."""
-        arguments = ["-m", "tests.support.servers.stricken_worker", *stricken] if stricken else []
+        """Start a worker; with arguments for tests.support.servers.failing_worker, one that fails there."""
+        arguments = ["-m", "tests.support.servers.failing_worker", *stricken] if stricken else []
         command = build_suyton_command("worker")
         self._started.start("worker", [command[0], *arguments] if arguments else command)
 

@@ -4,8 +4,8 @@ from functools import cache
 
 from suyton.adapters.documents.rendering import Content, RenderedPdf, TypstRenderer
 from suyton.domain.documents import DocumentKind
+from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN
-from tests.papers.earlier import EARLIER
 from tests.papers.samples import AT
 
 RENDERER = TypstRenderer(system_fonts=False)

@@ -21,7 +21,7 @@ from suyton.papers.phrases import Content
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.samples import AS_MARKUP
-from tests.papers.earlier import term
+from tests.papers.before_decision import term
 from tests.papers.samples import OFFICE, RULES
 from tests.support.papers.draft_templates import MADE
 

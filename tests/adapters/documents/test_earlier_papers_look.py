@@ -5,7 +5,7 @@ import pytest
 from tests.adapters.documents.pdf_text import each_reader, extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.pictures import assert_matches_reference
 from tests.adapters.documents.samples import AS_MARKUP, render_paper, sample_pdf
-from tests.papers.earlier import EARLIER
+from tests.papers.before_decision import EARLIER
 
 pytestmark = pytest.mark.exhaustive
 

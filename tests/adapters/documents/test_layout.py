@@ -11,8 +11,8 @@ import pytest
 
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.documents.samples import render_paper, sample_pdf
+from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN
-from tests.papers.earlier import EARLIER
 from tests.papers.samples import GRANT, OFFICE, build_long_grant, build_paper_content
 
 pytestmark = pytest.mark.slow

@@ -29,8 +29,8 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
-from tests.domain.by_hand import HandRule, paper_error, results_of
 from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate
+from tests.domain.reference_count import HandRule, paper_error, results_of
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
 REFUSED = (errors.VoteOnOwnNomination, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)

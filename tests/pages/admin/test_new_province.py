@@ -15,8 +15,8 @@ from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import open_window
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
+from tests.pages.browser_user import Hand, format_days_ahead
 from tests.pages.files import saved
-from tests.pages.hands import Hand, format_days_ahead
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]

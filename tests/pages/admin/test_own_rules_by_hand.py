@@ -4,8 +4,8 @@ import pytest
 
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
+from tests.pages.browser_user import Hand, open_browser_as
 from tests.pages.decisions.proposing import AWARD, propose
-from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive

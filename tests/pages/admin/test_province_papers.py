@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.documents import DraftPaper
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import serve_app
-from tests.pages.hands import open_browser_as
+from tests.pages.browser_user import open_browser_as
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app

@@ -2,7 +2,7 @@
 
 from playwright.async_api import Browser
 
-from tests.pages.hands import open_browser_as
+from tests.pages.browser_user import open_browser_as
 
 AWARD = "provincial_certificate_of_merit"
 PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")

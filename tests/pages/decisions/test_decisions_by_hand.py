@@ -8,8 +8,8 @@ import pytest
 from playwright.async_api import Browser
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
+from tests.pages.browser_user import Hand, open_browser_as
 from tests.pages.decisions.proposing import AWARD, propose
-from tests.pages.hands import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive

@@ -5,7 +5,7 @@ import pytest
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from suyton.domain.decision.procedure import DecisionStage
 from tests.api.decisions.drafts import submit_drafts
-from tests.pages.hands import Hand, open_browser_as
+from tests.pages.browser_user import Hand, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.pages.hands import open_browser_as
+from tests.pages.browser_user import open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]

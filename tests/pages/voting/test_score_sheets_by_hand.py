@@ -8,8 +8,8 @@ from openpyxl import load_workbook
 from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
+from tests.pages.browser_user import Hand, format_days_ahead, open_browser_as
 from tests.pages.files import saved
-from tests.pages.hands import Hand, format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.units.organisation import BlocYear
-from tests.pages.hands import format_days_ahead, open_browser_as
+from tests.pages.browser_user import format_days_ahead, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive

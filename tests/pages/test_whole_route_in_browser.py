@@ -11,7 +11,7 @@ import pytest
 from playwright.async_api import Browser, expect
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.pages.hands import format_days_ahead, open_browser_as
+from tests.pages.browser_user import format_days_ahead, open_browser_as
 from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_chromium
 

@@ -1,4 +1,4 @@
-"""A worker that fails at one point of a count or of a paper's path: ``python -m tests.support.servers.stricken_worker die
+"""A worker that fails at one point of a count or of a paper's path: ``python -m tests.support.servers.failing_worker die
 opened``.
 
 ``die`` is SIGKILL, as when the machine loses power there. ``hold FOLDER`` waits there: it creates the file ``held`` in
