@@ -136,7 +136,15 @@ async def test_who_would_leave_a_bloc_is_named_beforehand(admin):
 
 async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin):
     answer = await upload_list(admin, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
-    assert "gần giống tên đã có" in answer.text
+    assert (answer.status_code, "gần giống tên đã có" in answer.text) == (200, True)
+    form = read_page(answer.text).form("enter_units")
+    as_new_unit = await admin.post(form.action, data=form.untouched | {"answer": "new", "review": "first"})
+    assert (as_new_unit.status_code, "Đã có đơn vị viết tắt là “Sở GD&ĐT”" in read_page(as_new_unit.text).words) == (
+        422,
+        True,
+    )
+    as_known_unit = await admin.post(form.action, data=form.untouched | {"answer": "so-giao-duc", "review": "first"})
+    assert (as_known_unit.status_code, "Đã có đơn vị viết tắt" in as_known_unit.text) == (200, False)
 
 
 async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin):

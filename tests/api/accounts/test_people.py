@@ -59,6 +59,9 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     me = await sign_in_client(client_without_temporal, LAN["login"], PASSWORD)
     (office,) = (await me.read("/me"))["appointments"]
     assert (office["role"], office["scope_id"]) == ("unit_officer", "ban-dan-toc")
+    rating = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
+    await me.do("/subjects/ban-dan-toc/facts", rating, 201)
+    assert read_problem(await me.act("/subjects/so-y-te/facts", rating)) == (404, "unknown")
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 

@@ -77,9 +77,10 @@ def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
     found = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
     refused = apply_request(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
     made = apply_request(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
-    again = apply_request(made, of_nomination.AnswerComplaint(OFFICE, True, "it was")).state
+    four_weeks_later = NOW + 28 * DAY
+    again = apply_request(made, of_nomination.AnswerComplaint(OFFICE, True, "it was"), at=four_weeks_later).state
     assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
-    assert again.due_at is not None
+    assert again.due_at.date() == (four_weeks_later + 28 * DAY).date(), "the full 20 working days run again"
     assert apply_request(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
 
 
