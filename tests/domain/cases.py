@@ -78,7 +78,7 @@ def build_act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1
 def apply_request(
     case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW
 ) -> Step[CaseT]:
-    """What a person's request comes to."""
+    """Apply a user's request to a case, and return the step, whose ``state`` is the new case."""
     return request.validate_and_apply(case, act_of(request, at), rules or build_rulebook())
 
 
@@ -115,6 +115,7 @@ def build_award_rule(
 
 
 def build_rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Rulebook:
+    """Build rules whose limits are all 20 working days, by default with the awards ``FLAG`` and ``MERIT``."""
     limit = Limit(20, SOURCE)
     return Rulebook(
         pack_id="test-pack",
@@ -131,6 +132,7 @@ def build_rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Ruleb
 
 
 def build_nomination(stage: NominationStage = NominationStage.NEW) -> Nomination:
+    """Build the nomination of ``UNIT`` for the emulation flag of 2023, at this stage."""
     blank = blank_nomination(f"2023.{BLOC}", UNIT, FLAG, NOW - DAY, unit_name="Ban Dân tộc", **PACK)
     returned_from = NominationStage.IN_BLOC if stage is NominationStage.RETURNED else None
     return replace(blank, stage=stage, council_id=COUNCIL, returned_from=returned_from)
@@ -151,6 +153,7 @@ def build_score_line(unit_id: str, self_score: str = "", cross: str = "", final:
 
 
 def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
+    """Build the round of ``BLOC`` in 2023, with its four ``UNITS``."""
     year = BlocYear(BLOC, 2023, LEADER_UNIT, DEPUTY_UNIT, UNITS)
     blank = blank_round(year, NOW - DAY, bloc_name="Culture and Society", **PACK)
     scores = scores or tuple(map(build_score_line, UNITS))
@@ -232,6 +235,7 @@ def build_assignment(
     since: datetime = NOW - DAY,
     until: datetime | None = NOW + DAY,
 ) -> Assignment:
+    """Build the chairman's assignment of signing, by default to the vice-chairman and valid ``NOW``."""
     return Assignment("a-1", province_id, f"{Role.CHAIRMAN.value}@{PROVINCE}", signer_id, since, until)
 
 

@@ -71,6 +71,7 @@ def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> R
 
 
 def build_record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts: object) -> SubjectRecord:
+    """Build a nominee's record with these facts, which is complete for the ``known`` years."""
     made = SubjectRecord("p1", kind, "Hoàng Thị A", "u1", frozenset(known))
     return replace(made, **facts)  # type: ignore[arg-type]
 

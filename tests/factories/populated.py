@@ -1,4 +1,4 @@
-"""Populate a province with data for every page.
+"""Populate a province with data for every page. tests/seed-data.md lists its cases.
 
 Reading needs no Temporal, so none is started: pages are rendered from the database.
 """

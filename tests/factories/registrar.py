@@ -62,7 +62,7 @@ BODIES = {"bloc": "round", "council": "sitting", "decision": "decision"}
 
 @dataclass
 class Registrar:
-    """Records the acts of a province's users in its database, in sequence."""
+    """Records the acts of a province's users straight in its database, without HTTP or Temporal."""
 
     database: Database
     rulebook: Rulebook

@@ -112,7 +112,7 @@ class Hand:
 
 @asynccontextmanager
 async def open_browser_as(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
-    """A person who has signed in through the form."""
+    """Open a browser window, and sign in through the form."""
     async with open_window(browser, site, script=script) as page:
         await page.goto("/sign-in")
         await page.get_by_label("Tên đăng nhập").fill(login)

@@ -30,14 +30,14 @@ def template_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, R
 def populated(
     template_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Registrar]:
-    """A filled province for the tests of one file: what they change, no other file meets."""
+    """Yield a province with the cases of tests/seed-data.md, shared by the tests of one file."""
     with copy_province(*template_province, tmp_path_factory.mktemp("populated") / "province") as registrar:
         yield registrar
 
 
 @pytest.fixture
 def registrar(template_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
-    """A filled province of one test's own."""
+    """Yield the same province as ``populated``, but for one test alone."""
     with copy_province(*template_province, tmp_path / "province") as own:
         yield own
 
@@ -57,12 +57,14 @@ async def site(app: FastAPI) -> AsyncIterator[str]:
 
 @pytest.fixture
 async def visitor(app: FastAPI) -> AsyncIterator[httpx.AsyncClient]:
+    """Yield an HTTP client with its own cookies, not signed in, for the pages of ``populated``."""
     async with open_http_client(app) as client:
         yield client
 
 
 @pytest.fixture
 def recorded() -> RecordedActs:
+    """Return the acts that ``recording_visitor`` has sent."""
     return RecordedActs()
 
 

@@ -84,7 +84,7 @@ class PageRead:
 
 
 def read_page(html: str) -> PageRead:
-    """The page as people and their readers find it; raises AssertionError where tags are crossed."""
+    """Parse HTML into its text, links and forms. Raise AssertionError if its tags are crossed."""
     reader = _Reader()
     reader.feed(html)
     reader.close()
@@ -107,7 +107,7 @@ async def open_page(visitor: httpx.AsyncClient, url: str, params: Mapping[str, A
 async def submit_form(
     visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any], files: Any = None
 ) -> httpx.Response:
-    """Send a form as its page gave it, with what is typed into it."""
+    """Post a form with the values that its page gave it, overridden by ``typed``."""
     data = drop_file_fields({**form.given, **typed})
     return await visitor.post(form.action, data=data, files=files)
 

@@ -15,7 +15,7 @@ async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") 
 
 
 async def open_as(visitor: httpx.AsyncClient, login: str, url: str) -> PageRead:
-    """Open the page at this URL, which must be available to this person."""
+    """Sign in with this login, and read the page at this URL, which must be available."""
     await sign_in(visitor, login)
     return await open_page(visitor, url)
 
@@ -29,6 +29,6 @@ async def send_password(page: Page, login: str) -> None:
 
 
 async def sign_in_browser(page: Page, login: str) -> None:
-    """The same, up to the person's tasks."""
+    """Sign in through the form in a real browser, and wait for the person's tasks."""
     await send_password(page, login)
     await page.wait_for_url("**/tasks")

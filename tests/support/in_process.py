@@ -19,5 +19,5 @@ async def build_app(database: Database, folder: Path, papers: DecisionPapers | N
 
 
 def open_http_client(app: FastAPI, base_url: str = "http://service.test", **more: Any) -> httpx.AsyncClient:
-    """A browser's worth of cookies, not signed in."""
+    """Return an HTTP client for this application, with its own cookies and not signed in."""
     return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=base_url, **more)

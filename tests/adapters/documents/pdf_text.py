@@ -10,7 +10,7 @@ from tests.support.not_run import needs_pdfsig
 
 
 def strip_whitespace(text: str) -> str:
-    """Without what depends on where a line breaks."""
+    """Remove all whitespace, so that a comparison does not depend on where lines break."""
     return "".join(text.split())
 
 

@@ -31,6 +31,8 @@ def build_workbook_file(fill: Callable[[Workbook], object]) -> bytes:
 
 
 def build_table_file(*rows: list[object]) -> bytes:
+    """Build an .xlsx file with these rows."""
+
     def fill(book: Workbook) -> None:
         for row in rows:
             book.worksheets[0].append(row)

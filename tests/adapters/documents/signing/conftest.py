@@ -11,11 +11,13 @@ from tests.support.papers.softhsm import SoftTokens
 
 @pytest.fixture(scope="session")
 def kit(tmp_path_factory: pytest.TempPathFactory) -> SigningKit:
+    """Return a shared certificate authority with keys and sample papers. Do not change it."""
     return SigningKit(tmp_path_factory.mktemp("desk"))
 
 
 @pytest.fixture
 def own_kit(tmp_path: Path) -> SigningKit:
+    """Return a signing kit that this test may change."""
     return SigningKit(tmp_path)
 
 

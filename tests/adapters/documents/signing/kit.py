@@ -46,7 +46,7 @@ def add_fields_as_released() -> bytes:
 
 
 def catch_refusal_code(act: Callable[[], object]) -> str:
-    """The code with which the act is refused."""
+    """Call the function, which must be refused, and return the refusal's code."""
     with pytest.raises(DomainError) as refusal:
         act()
     return refusal.value.code

@@ -10,4 +10,5 @@ def read_unmet(office, case):
 
 
 def list_codes(office, case):
+    """List the codes of what the final check finds about this case."""
     return [one.code for one in office.database.final_checks.map_findings([case], office.now)[case.id]]

@@ -45,6 +45,7 @@ def awards(database):
 
 
 def summarise_violations(awards):
+    """List each violation in the database as its invariant, its subject and its remedy."""
     return [(one.invariant, one.subject, one.repair) for one in list_violations(awards.database)]
 
 

@@ -64,7 +64,7 @@ def build_csv(text):
 
 
 def check_list(database, content, answers=None, tables=(), wanted=None, setting=SETTING):
-    """Check a text for `build_book`, a workbook or a file."""
+    """Preview the import of a list, given as a text for `build_book`, a workbook or a file."""
     content = build_book(content) if isinstance(content, str) else content
     worksheets = read_worksheets_to_compressed_json(
         content if isinstance(content, bytes) else save_workbook(content), True
@@ -107,6 +107,7 @@ def list_records(checked):
 
 
 def list_open_questions(checked):
+    """List the field and text of each question that has neither a guess nor an answer."""
     return [(one.field, one.text) for one in checked.preview.questions if one.text and not (one.guess or one.answer)]
 
 
