@@ -118,7 +118,9 @@ async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(v
     case = queries.list_nominations(NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,))).items[0]
     case = populated.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
     terms = {"kind": DecisionKind.FORWARD, "recipients": build_recipients((case,))}
-    letter = populated.done(blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(office))
+    letter = populated.record_request(
+        blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(office)
+    )
     case = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=letter.id)
     populated.issued(letter)
     case = populated.process(case, NominationAct.FORWARD)
