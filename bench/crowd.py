@@ -130,10 +130,10 @@ SELECT 'nomination:' || one.id, place, 'k' || place,
         'so-noi-vu' ELSE '' END,
     stage_from, stage_to, '', CASE role WHEN 'unit_officer' THEN one.unit_id
         WHEN 'standing_officer' THEN 'so-noi-vu' ELSE '' END,
-    '[]', '{}', '', encode(sha256((one.id || place) :: bytea), 'hex'), 'nomination', one.unit_id, one.bloc_id, one.award_id
+    '[]', facts, '', encode(sha256((one.id || place) :: bytea), 'hex'), 'nomination', one.unit_id, one.bloc_id, one.award_id
 FROM (SELECT *, split_part(id, '.crowd-', 2) :: int AS number
     FROM nominations WHERE id LIKE '%.crowd-%') AS one,
-(SELECT 1 + (sequence - 1 + 9 * again) AS place, tag, role, stage_from, stage_to
+(SELECT 1 + (sequence - 1 + 9 * again) AS place, tag, role, stage_from, stage_to, facts
  FROM audit_entries, generate_series(0, :entries_each / 9) AS again
  WHERE chain = (SELECT 'nomination:' || id FROM nominations WHERE decision_id = 'd-0'
     AND stage = 'awarded') AND sequence <= 9) AS way
