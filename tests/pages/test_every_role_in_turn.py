@@ -67,7 +67,8 @@ async def test_every_role_does_its_main_task(browser, live_site, width, language
         await member.click("main button.sent")
     await wait_for_stage(live_site, case, NominationStage.AWAITING_DECISION)
     async with signed_in("so-noi-vu") as drafter:
-        await drafter.click('main tbody a[href="/decisions/new"]')
+        await drafter.click(f'main tbody a[href$="{case}"]')
+        await drafter.click('main a[href^="/decisions/new"]')
         await drafter.page.select_option("[name=signer_id]", "pho-chu-tich")
         await drafter.click()
         await drafter.click("form.last-look button.main")
