@@ -206,8 +206,8 @@ async def dossier_destroyed(office: Office) -> None:
 
 
 async def late_and_let_in(office: Office) -> None:
-    yesterday = (await office.now()).date() - timedelta(days=1)
-    last = CutOff(yesterday.month, yesterday.day, yesterday.year - 2023, INVENTED)
+    past = (await office.now()).date() - timedelta(days=20)  # a last day on a holiday moves, but never this far
+    last = CutOff(past.month, past.day, past.year - 2023, INVENTED)
     office.change_merit_rules(cut_off=last)
     nomination = await office.create_nomination_at("in_appraisal")
     case = office.get_nomination(nomination)
